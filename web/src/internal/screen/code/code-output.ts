@@ -1,11 +1,11 @@
 /** What the visitor's code said, the newest below, and where it failed. */
 
 import { html, nothing, type TemplateResult } from 'lit';
-import { repeat } from 'lit/directives/repeat.js';
 import type { Changing } from '../../changing.js';
 import type { Entry, Program } from '../../code/program.js';
 import { text } from '../../locale.js';
 import { shownText } from '../fragments.js';
+import { rolling } from '../rolling.js';
 import { SaidPart } from '../said-part.js';
 import { goToLine } from './writing.js';
 
@@ -22,7 +22,7 @@ export class CodeOutput extends SaidPart {
     return html`<div class="said scroll" role="log" tabindex="0" aria-label=${text('code.output')}>
       ${entries.length === 0 ? html`<p class="note">${text('code.note.empty')}</p>` : nothing}
       <ol>
-        ${repeat(
+        ${rolling(
           entries,
           ({ number }) => number,
           entry => html`<li data-kind=${entry.kind}>${entry.note ? note(entry) : this.#said(entry)}</li>`,

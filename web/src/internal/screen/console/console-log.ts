@@ -1,12 +1,12 @@
 /** What was typed and said, the newest below. */
 
 import { html, type TemplateResult } from 'lit';
-import { repeat } from 'lit/directives/repeat.js';
 import type { Changing } from '../../changing.js';
 import { commandOf, COMMANDS } from '../../console/run.js';
 import type { Entry, Shell } from '../../console/shell.js';
 import { text, textIfKnown } from '../../locale.js';
 import { shownText } from '../fragments.js';
+import { rolling } from '../rolling.js';
 import { SaidPart } from '../said-part.js';
 
 const MARKS: Partial<Record<Entry['kind'], string>> = { typed: '$ ', input: '> ' };
@@ -23,7 +23,7 @@ export class ConsoleLog extends SaidPart {
     return html`<div class="said scroll" role="log" tabindex="0" aria-label=${text('console.log')}>
       <p class="note">${text('console.note.welcome')}</p>
       <ol>
-        ${repeat(
+        ${rolling(
           this.shell.said.entries,
           ({ number }) => number,
           entry => html`<li data-kind=${entry.kind}>${entry.note ? note(entry) : said(entry)}</li>`,
