@@ -12,7 +12,7 @@ import { startChromium } from '../browser/drive/chromium.js';
 import { firstLoad } from '../browser/drive/first-load.js';
 import { serve, type StaticServer } from '../browser/drive/server.js';
 import type { Tab } from '../browser/drive/tab.js';
-import type { ScreenId } from '../../src/internal/screen/screens.js';
+import { SCREENS } from '../../src/internal/screen/screens.js';
 import { percentile, recorded, type Spent } from './main-thread.js';
 
 const ROUNDS = Number(process.env['OTTLA_BENCH_ROUNDS'] ?? 5);
@@ -25,7 +25,6 @@ const PARTITIONS = 12;
 const RECORDS_PER_SECOND = 1_000;
 const SENDS_PER_SECOND = 10;
 const SECONDS = 10;
-const SCREENS: readonly ScreenId[] = ['cluster', 'request-path', 'messages', 'log', 'metrics'];
 
 function row(name: string, ...figures: string[]): void {
   console.log(`${`page ${name}`.padEnd(48)}  ${figures.join('  ')}`);
@@ -106,7 +105,7 @@ async function underLoad(server: StaticServer): Promise<void> {
   await tab.open(`${server.origin}/`);
   await tab.look(`await (await ottla.ready).createTopic({ name: 'load', partitions: of })`, PARTITIONS);
   const session = await browser.tools();
-  for (const screen of SCREENS) {
+  for (const { id: screen } of SCREENS) {
     await tab.show(screen);
     let told = { rate: 0, longTasks: 0 };
     const { frames, tasks } = await recorded(session, async () => {

@@ -87,7 +87,15 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
     await tab.look(
       `for (let at = 0; at < 4; at++) await ottla.cluster.produce({ topic: 'orders', partition: 0, records: [{ value: 'more' }] })`,
     );
-    await tab.click('[data-partition="0"] [data-broker="1"] .strip a:nth-of-type(3)');
+    const replica = '[data-partition="0"] [data-broker="1"]';
+    await tab.has(`${replica} [data-offset="11"]`, 'more');
+    // The third of twelve.
+    const [x, y] = await tab.look<[number, number]>(
+      `const { x, y, width, height } = root.querySelector(of).getBoundingClientRect();
+       return [x + (width * 2.5) / 12, y + height / 2];`,
+      `${replica} .strip .committed`,
+    );
+    await tab.driver.click(x, y);
     await isAt('0/2', 'order 4');
     await tab.look(`await ottla.cluster.deleteRecords('orders', 0, 4n)`);
     for (const language of ['en', 'zh-Hans'] as const) {

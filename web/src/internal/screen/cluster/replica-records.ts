@@ -11,6 +11,9 @@ import { Fetch, from, valuesOf } from '../../wire/fetch.js';
 import { LAST } from './strip.js';
 
 const REST = 250;
+/** Logs that have moved at more looks in a row than this have to rest for longer: one look that comes late is no rest. */
+const POURING = 3;
+const REST_AFTER_POURING = 1_000;
 const BYTES_MAX = 1 << 16;
 /** A follower that has just started serves no readers before it has heard of its leader. */
 const AGAIN = 1_000;
@@ -25,6 +28,8 @@ export class ReplicaRecords {
   #timer: ReturnType<typeof setTimeout> | undefined;
   /** Up to where the logs went when they were read last. */
   #seen = '';
+  /** Looks at which they had moved since they were read. */
+  #moves = 0;
 
   constructor(private readonly onRead: () => void) {}
 
@@ -42,7 +47,8 @@ export class ReplicaRecords {
     this.#cluster = cluster;
     this.#seen = seen;
     clearTimeout(this.#timer);
-    this.#timer = setTimeout(() => void this.#readAll(cluster, standings, 1), REST);
+    const rest = ++this.#moves > POURING ? REST_AFTER_POURING : REST;
+    this.#timer = setTimeout(() => void this.#readAll(cluster, standings, 1), rest);
   }
 
   stop(): void {
@@ -54,6 +60,7 @@ export class ReplicaRecords {
   }
 
   async #readAll(cluster: RunningCluster, standings: readonly BrokerStanding[], tries: number): Promise<void> {
+    this.#moves = 0;
     const asking = (this.#asking ??= new Asking(cluster));
     const serving = standings.filter(({ state }) => state === 'serving');
     const seen = this.#seen;

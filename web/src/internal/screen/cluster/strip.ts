@@ -1,6 +1,6 @@
 /** The end of a log as a strip: a cell for each offset, up to where the furthest of several logs ends. */
 
-import { html, svg, type TemplateResult } from 'lit';
+import { html, nothing, svg, type TemplateResult } from 'lit';
 import { text } from '../../locale.js';
 import { content } from '../fragments.js';
 
@@ -9,7 +9,12 @@ export const CELLS = 16;
 export const LAST = 4;
 const VALUE_MAX = 40;
 const CELL = 10;
-const HEIGHT = 12;
+const HEIGHT = 16;
+/** The outline of each cell. */
+const BOXES = Array.from(
+  { length: CELLS },
+  (_, index) => `M${index * CELL + 2} 3h${CELL - 2}v${HEIGHT - 6}h${2 - CELL}z`,
+);
 
 interface Range {
   from: number;
@@ -28,21 +33,40 @@ export type AddressOf = (offset: number) => string;
 /**
  * The figures stand beside it in words: the drawing itself says nothing more to who does not see it. Its cells lead to their
  * records for a pointer alone, being small and many.
+ *
+ * A screen has dozens of strips, so all cells of a kind are one shape, and one link goes to whichever is pointed at.
  */
 export function strip({ from, to }: Range, ends: Ends, addressOf?: AddressOf): TemplateResult {
-  const offsets = Array.from({ length: to - from }, (_, index) => from + index);
-  const mark = Math.min(Math.max(ends.highWatermark, from), to) - from;
-  return html`<svg class="strip" viewBox="0 0 ${CELLS * CELL + 2} ${HEIGHT + 4}" aria-hidden="true" focusable="false">
-    ${offsets.map((offset, index) => {
-      const x = index * CELL + 2;
-      const state = cell(offset, ends);
-      const box = svg`<rect class=${state} x=${x} y="3" width=${CELL - 2} height=${HEIGHT - 2} rx="1.5"></rect>`;
-      if (!addressOf || state === 'missing') return box;
-      const reach = svg`<path class="reach" d="M${x - 1} 0h${CELL}v${HEIGHT + 4}h-${CELL}z"></path>`;
-      return svg`<a href=${addressOf(offset)} tabindex="-1">${reach}${box}</a>`;
-    })}
-    ${svg`<path class="mark" d="M${mark * CELL + 1} 0v${HEIGHT + 4}"></path>`}
+  const place = (offset: number) => Math.min(Math.max(offset, from), to) - from;
+  const [start, end] = [place(ends.logStart), place(ends.logEnd)];
+  const mark = place(ends.highWatermark);
+  const committed = Math.min(Math.max(mark, start), end);
+  return html`<svg class="strip" viewBox="0 0 ${CELLS * CELL + 2} ${HEIGHT}" aria-hidden="true" focusable="false">
+    <path class="missing" d=${boxes(0, start) + boxes(end, to - from)}></path>
+    <path class="committed" d=${boxes(start, committed)}></path>
+    <path class="open" d=${boxes(committed, end)}></path>
+    <path class="mark" d="M${mark * CELL + 1} 0v${HEIGHT}"></path>
+    ${addressOf && start < end ? link(start, end, index => addressOf(from + index)) : nothing}
   </svg>`;
+}
+
+function boxes(start: number, end: number): string {
+  return BOXES.slice(start, end).join('');
+}
+
+function link(start: number, end: number, addressOf: (index: number) => string): TemplateResult {
+  const aim = ({ currentTarget, clientX }: PointerEvent) => {
+    const anchor = currentTarget as SVGAElement;
+    const { left, width } = anchor.querySelector('.reach')!.getBoundingClientRect();
+    const along = Math.max(0, Math.floor(((clientX - left) / width) * (end - start)));
+    const index = Math.min(start + along, end - 1);
+    anchor.setAttribute('href', addressOf(index));
+    anchor.querySelector('.aimed')!.setAttribute('d', boxes(index, index + 1));
+  };
+  return svg`<a tabindex="-1" @pointermove=${aim} @pointerdown=${aim}>
+    <path class="aimed"></path>
+    <rect class="reach" x=${start * CELL + 1} width=${(end - start) * CELL} height=${HEIGHT}></rect>
+  </a>`;
 }
 
 /** The last of them, of which is shown what they hold. */

@@ -1,9 +1,10 @@
 /** A topic's records: where to start, which partitions, following the end. */
 
 import { html, nothing } from 'lit';
+import { guard } from 'lit/directives/guard.js';
 import { failureOf, type Failure } from '../../failure.js';
 import { clock, number } from '../../format.js';
-import { text } from '../../locale.js';
+import { language, text } from '../../locale.js';
 import { markerOf } from '../../marker.js';
 import {
   absence,
@@ -11,19 +12,18 @@ import {
   containing,
   follow,
   read,
-  RECORDS_MAX,
   type ReadRecord,
   type RecordPlace,
   type Start,
 } from '../../reader.js';
 import type { Topic } from '../../../public/types.js';
 import { content, failureWords, shownText } from '../fragments.js';
+import { rolling } from '../rolling.js';
 import { guardComposition, Screen } from '../screen.js';
+import { Rows } from './rows.js';
 
 const STARTS = ['newest', 'oldest', 'offset', 'time'] as const;
 const CELL_MAX = 160;
-/** Partitions answer one by one, a busy topic's a hundred times a second; all of them are drawn together. */
-const DRAW_EVERY_MS = 100;
 
 export class RecordTable extends Screen {
   #topic: Topic | undefined;
@@ -36,8 +36,11 @@ export class RecordTable extends Screen {
   /** What the records have to contain; nothing: any. */
   #text = '';
   #seen = 0;
-  #records: ReadRecord[] = [];
-  #drawing: ReturnType<typeof setTimeout> | undefined;
+  #isScrolled = false;
+  readonly #rows = new Rows<ReadRecord>({
+    draw: () => this.requestUpdate(),
+    isInUse: () => this.#isScrolled || this.querySelector('tbody:focus-within') !== null,
+  });
   #failure: Failure | undefined;
   /** The record that an address led to, and why it is not there. */
   #sought: RecordPlace | undefined;
@@ -68,7 +71,7 @@ export class RecordTable extends Screen {
             ? html`<p class="absent" role="alert">${text(`records.absent.${this.#absence}`, this.#sought)}</p>`
             : nothing
         }
-        ${this.#records.length > 0 ? this.#table() : html`<p class="empty">${this.#emptyWords()}</p>`}
+        ${this.#rows.all.length > 0 ? this.#table() : html`<p class="empty">${this.#emptyWords()}</p>`}
       </section>
     `;
   }
@@ -96,11 +99,11 @@ export class RecordTable extends Screen {
 
   #sum() {
     if (this.#isReading) return text('records.reading');
-    if (this.#text) return text('records.found', { count: this.#records.length, seen: this.#seen });
+    if (this.#text) return text('records.found', { count: this.#rows.all.length, seen: this.#seen });
     const isFollowed = this.#isFollowing && this.#from === 'newest' && !this.#failure;
     return isFollowed
-      ? text('records.following', { count: this.#records.length })
-      : text('records.sum', { count: this.#records.length });
+      ? text('records.following', { count: this.#rows.all.length })
+      : text('records.sum', { count: this.#rows.all.length });
   }
 
   #emptyWords() {
@@ -163,8 +166,13 @@ export class RecordTable extends Screen {
 
   #table() {
     const selected = this.session.inspected;
-    const focusable = this.#records.findIndex(read => isSame(read, selected));
-    return html`<div class="scroll tall">
+    const records = this.#rows.drawn;
+    const focusable = records.find(read => isSame(read, selected)) ?? records[0];
+    const row = (read: ReadRecord) => {
+      const [isSelected, isFocusable] = [isSame(read, selected), read === focusable];
+      return guard([read, isSelected, isFocusable, language()], () => this.#row(read, isSelected, isFocusable));
+    };
+    return html`<div class="scroll tall" @scroll=${this.#onScroll}>
       <table class="record-table" role="grid" aria-labelledby="records-title" @keydown=${this.#onKey}>
         <thead role="rowgroup">
           <tr role="row">
@@ -177,19 +185,18 @@ export class RecordTable extends Screen {
           </tr>
         </thead>
         <tbody role="rowgroup">
-          ${this.#records.map((read, index) => this.#row(read, index, Math.max(0, focusable) === index))}
+          ${rolling(records, (_, index) => this.#rows.keyAt(index), row)}
         </tbody>
       </table>
     </div>`;
   }
 
-  #row(read: ReadRecord, index: number, isFocusable: boolean) {
+  #row(read: ReadRecord, isSelected: boolean, isFocusable: boolean) {
     const { record, partition } = read;
     return html`<tr
       role="row"
-      data-index=${index}
       tabindex=${isFocusable ? '0' : '-1'}
-      aria-selected=${isSame(read, this.session.inspected) ? 'true' : 'false'}
+      aria-selected=${isSelected ? 'true' : 'false'}
       @click=${() => this.session.inspect(read)}
     >
       <td role="gridcell" class="figure" data-name=${text('record.partition')}>${partition}</td>
@@ -225,13 +232,14 @@ export class RecordTable extends Screen {
     const { signal } = this.#stop;
     await reading;
     if (signal.aborted || this.#failure || !this.#topic) return;
-    const found = this.#records.find(({ record }) => record.offset === place.offset);
+    const found = this.#rows.all.find(({ record }) => record.offset === place.offset);
     if (found) return this.#goTo(found);
     this.#absence = absence(this.#topic, place);
     this.session.inspect(undefined);
   }
 
   #goTo(read: ReadRecord): void {
+    this.#rows.reach(read);
     this.session.inspect(read);
     void this.updateComplete.then(() => this.querySelector<HTMLElement>('tbody tr[tabindex="0"]')?.focus());
   }
@@ -241,7 +249,8 @@ export class RecordTable extends Screen {
     this.#stop.abort();
     const stop = (this.#stop = new AbortController());
     const { cluster } = this.session;
-    this.#records = [];
+    this.#rows.replace([]);
+    this.#isScrolled = false;
     this.#failure = this.#absence = undefined;
     this.#isReading = false;
     if (!cluster || !this.#topic) return;
@@ -256,11 +265,12 @@ export class RecordTable extends Screen {
     try {
       const { records, ends, seen } = await read(reading, this.#start());
       if (stop.signal.aborted) return;
-      this.#records = records;
+      this.#rows.replace(records);
       this.#seen = seen;
       this.#isReading = false;
       this.requestUpdate();
-      if (this.#from === 'newest' && this.#isFollowing) await follow(reading, ends, more => this.#prepend(more));
+      if (this.#from === 'newest' && this.#isFollowing)
+        await follow(reading, ends, more => this.#rows.prepend(more.sort(byTime).reverse()));
     } catch (error) {
       if (stop.signal.aborted) return;
       this.#failure = failureOf(error);
@@ -282,13 +292,7 @@ export class RecordTable extends Screen {
     }
   }
 
-  #prepend(more: ReadRecord[]): void {
-    this.#records = [...more.sort(byTime).reverse(), ...this.#records].slice(0, RECORDS_MAX);
-    this.#drawing ??= setTimeout(() => {
-      this.#drawing = undefined;
-      this.requestUpdate();
-    }, DRAW_EVERY_MS);
-  }
+  #onScroll = ({ target }: Event) => (this.#isScrolled = (target as HTMLElement).scrollTop > 0);
 
   #onFrom = (event: Event) => {
     this.#from = (event.target as HTMLSelectElement).value as Start['from'];
@@ -317,14 +321,14 @@ export class RecordTable extends Screen {
   };
 
   #onKey = (event: KeyboardEvent) => {
-    const row = (event.target as HTMLElement).closest<HTMLElement>('tbody tr');
+    const row = (event.target as HTMLElement).closest<HTMLTableRowElement>('tbody tr');
     if (!row) return;
-    const last = this.#records.length - 1;
-    const at = Number(row.dataset['index']);
+    const last = this.#rows.all.length - 1;
+    const at = row.sectionRowIndex;
     const to = { ArrowDown: at + 1, ArrowUp: at - 1, Home: 0, End: last, Enter: at, ' ': at }[event.key];
     if (to === undefined) return;
     event.preventDefault();
-    const read = this.#records[Math.min(last, Math.max(0, to))];
+    const read = this.#rows.all[Math.min(last, Math.max(0, to))];
     if (read) this.#goTo(read);
   };
 }

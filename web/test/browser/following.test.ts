@@ -1,0 +1,56 @@
+/** The table of records while more of them come: its reader keeps their place, and nothing piles up in the page. */
+
+import { describe, expect, test } from 'vitest';
+import { BROWSERS } from './drive/browsers.js';
+import { PAGE } from './drive/built.js';
+import { oneTab } from './drive/site.js';
+import type { Tab } from './drive/tab.js';
+
+describe.each(BROWSERS)('in %s', (_, startBrowser) => {
+  let tab: Tab;
+  let written = 0;
+
+  oneTab(PAGE, startBrowser, async (opened, site) => {
+    tab = opened;
+    await tab.open(`${site.origin}/`);
+    await tab.look(`await (await ottla.ready).createTopic({ name: 'orders', partitions: 1 })`);
+    await tab.show('messages');
+    await write(1);
+  });
+
+  async function write(count: number): Promise<void> {
+    const records = Array.from({ length: count }, () => ({ value: `order ${++written}` }));
+    await tab.look(`await ottla.cluster.produce({ topic: 'orders', partition: 0, records: of })`, records);
+    await tab.has('.record-table tr:first-child .value', `order ${written}`);
+    await tab.has(`.record-table tr:nth-child(${Math.min(written, 100)})`);
+  }
+
+  test('after a flood the newest hundred are there, in their order', async () => {
+    await write(250);
+    const values = await tab.look(
+      `return [...root.querySelectorAll('.record-table .value')].map(e => e.textContent.trim())`,
+    );
+    expect(values).toEqual(Array.from({ length: 100 }, (_, index) => `order ${written - index}`));
+  });
+
+  test('rows that have gone leave nothing behind', async () => {
+    await write(100);
+    for (let round = 0; round < 10; round++) await write(10);
+    // A row has two markers; of the last ten that went one each may still be there.
+    expect(await tab.look(`return root.querySelector('.record-table tbody').childNodes.length`)).toBeLessThan(320);
+  });
+
+  test('the focus stays with its record, and the keys go on from there', async () => {
+    const isAt = (order: number) => tab.has('.record-table tr:focus .value', `order ${order}`);
+    await write(100);
+    const chosen = written - 1;
+    await tab.click('.record-table .value', `order ${chosen}`);
+    await write(40);
+    await isAt(chosen);
+    await tab.driver.press('ArrowDown');
+    await isAt(chosen - 1);
+    await tab.driver.press('End');
+    await isAt(written - 99);
+    expect(tab.errors).toEqual([]);
+  });
+});
