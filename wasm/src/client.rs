@@ -7,6 +7,7 @@ use std::{
     ops::ControlFlow,
     pin::pin,
     rc::Rc,
+    time::Duration,
 };
 
 use futures::{
@@ -32,8 +33,10 @@ use crate::{channel::ChannelTransport, random, world::World};
 
 const INBOX_DEPTH: u16 = 64;
 /// A broker that cannot say yes says so soon: its storage is in the same tab.
-const DELIVERY_TIMEOUT: std::time::Duration = std::time::Duration::from_secs(10);
-const API_TIMEOUT: std::time::Duration = std::time::Duration::from_secs(30);
+const DELIVERY_TIMEOUT: Duration = Duration::from_secs(10);
+const API_TIMEOUT: Duration = Duration::from_secs(30);
+/// The first rest, which doubles. A broker here has its first producer ids, or hears of a new topic, in a tenth of Kafka's 100 ms.
+const RETRY_BACKOFF: Duration = Duration::from_millis(10);
 
 type Result<T> = std::result::Result<T, Refusal>;
 type Unanswered<Reply> = Rc<RefCell<SortedMap<CallId, oneshot::Sender<std::result::Result<Reply, ClientError>>>>>;
@@ -72,6 +75,7 @@ impl PageClient {
             },
             api_timeout: API_TIMEOUT,
             request_timeout: API_TIMEOUT,
+            retry_backoff: RETRY_BACKOFF,
             seed: random::seed(),
             ..ClientOptions::new(bootstrap)
         };

@@ -181,7 +181,7 @@ const IDLE_INTERVAL: Duration = Duration::from_secs(30);
 const REGISTRATION: RegistrationOptions = RegistrationOptions {
     heartbeat_interval: Duration::from_millis(300),
     request_timeout: Duration::from_millis(1_000),
-    retry: Duration::from_millis(50),
+    retry: Duration::from_millis(20),
 };
 
 /// The one that any of its brokers was made for, else a new one.
