@@ -25,6 +25,11 @@ use ottla_tests::{
 fn members_join_and_leave_a_group() {
     let host = Host::start(Options::default()).unwrap();
     three_share_a_topic(host.address(), "shared", GroupProtocol::Consumer);
+}
+
+#[test]
+fn members_join_and_leave_a_classic_group() {
+    let host = Host::start(Options::default()).unwrap();
     three_share_a_topic(host.address(), "shared-as-ever", GroupProtocol::Classic);
 }
 

@@ -11,6 +11,7 @@ use ottla_core::world::{
     scenario::Scenario,
     server::Server,
 };
+use ottla_tests::effort::Effort;
 
 const ROWS: [&str; 3] = ["append", "commit", "relaxed"];
 
@@ -49,7 +50,11 @@ at 3.5s kill 1 for 20ms
 
 /// One in so many is run.
 fn share() -> usize {
-    if std::env::var("OTTLA_VERIFY").is_ok_and(|effort| effort == "full") { 1 } else { 37 }
+    match Effort::asked() {
+        Effort::Fast => 211,
+        Effort::Plain => 37,
+        Effort::Full => 1,
+    }
 }
 
 fn world(row: &str) -> World {

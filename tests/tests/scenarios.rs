@@ -4,10 +4,15 @@
 //! again once nothing goes wrong any more (R5, R6, R8, R9, L2, L4, L6, L9).
 
 use ottla_core::world::Phase;
-use ottla_tests::sim::{Outcome, seeds, stories};
+use ottla_tests::{
+    effort::Effort,
+    sim::{Outcome, seeds, stories},
+};
 
 /// Beside the story's own.
-const SEEDS: std::ops::Range<u64> = 1..6;
+fn other_seeds() -> &'static [u64] {
+    if Effort::asked() == Effort::Fast { &[] } else { &[1, 2, 3, 4, 5] }
+}
 
 #[test]
 fn every_story_ends_as_it_says() {
@@ -15,7 +20,7 @@ fn every_story_ends_as_it_says() {
     assert!(names.len() > 12, "{names:?}");
     for name in names.iter().filter(|name| *name != stories::CANARY) {
         let story = stories::load(name).unwrap_or_else(|why| panic!("{why}"));
-        for seed in std::iter::once(story.scenario.swarm.seed).chain(SEEDS) {
+        for seed in std::iter::once(story.scenario.swarm.seed).chain(other_seeds().iter().copied()) {
             let outcome = Outcome::of(story.with_seed(seed));
             assert_eq!(outcome.failure, None, "cargo sim -- --scenario {name} --start {seed}");
             assert_eq!(outcome.world.phase(), Phase::Over, "{name}, seed {seed}");

@@ -10,6 +10,7 @@ use ottla_core::world::{
     scenario::{BUILD, Scenario},
     swarm::Swarm,
 };
+use ottla_tests::effort::Effort;
 
 fn run(seed: u64) -> World {
     let mut world = World::new(Swarm::draw(seed));
@@ -26,17 +27,21 @@ const FAULTS: [&str; 29] = [
 
 /// Operations (O1) and shrunk limits (O2) are in them too; at the end nothing is parked (L10) and everybody is answered.
 #[test]
-fn forty_minutes_under_faults_break_no_promise() {
-    let halves = [1..21, 21..41].map(|seeds| thread::spawn(move || seeds.map(run).collect::<Vec<_>>()));
+fn minutes_under_faults_break_no_promise() {
+    let (minutes, mut missing) = match Effort::asked() {
+        Effort::Fast => (4, BTreeSet::new()),
+        _ => (40, BTreeSet::from(FAULTS)),
+    };
+    let halves = [1..=minutes / 2, minutes / 2 + 1..=minutes]
+        .map(|seeds| thread::spawn(move || seeds.map(run).collect::<Vec<_>>()));
     // Some kinds are rare: so many worlds more as it takes to see each.
-    let more = (41..200).map(run);
-    let mut missing = BTreeSet::from(FAULTS);
+    let more = (minutes + 1..200).map(run);
     for world in halves.into_iter().flat_map(|half| half.join().unwrap()).chain(more) {
         let seed = world.swarm().seed;
         assert_eq!(world.violation(), None, "cargo sim -- --start {seed} --seeds 1");
         assert_eq!(world.phase(), Phase::Over, "seed {seed}");
         world.invariants().faults.keys().for_each(|code| _ = missing.remove(code));
-        if seed >= 40 && missing.is_empty() {
+        if seed >= minutes && missing.is_empty() {
             break;
         }
     }

@@ -126,8 +126,8 @@ mod tests {
     }
 
     fn frame(length: usize) -> Vec<u8> {
-        let body = (0..length).map(|at| at as u8);
-        (length as i32).to_be_bytes().into_iter().chain(body).collect()
+        let body = (0..=u8::MAX).collect::<Vec<_>>().repeat(length.div_ceil(256));
+        [&(length as i32).to_be_bytes(), &body[..length]].concat()
     }
 
     proptest! {
@@ -137,7 +137,7 @@ mod tests {
             reads in prop::collection::vec(prop_oneof![1..10_usize, 1_000..1_000_000_usize], 1..20),
             cut in 0..3_usize,
         ) {
-            let mut stream: Vec<u8> = lengths.into_iter().flat_map(frame).collect();
+            let mut stream = lengths.into_iter().map(frame).collect::<Vec<_>>().concat();
             stream.truncate(stream.len() - cut);
             // At the latest then no read is small.
             let reads = reads.into_iter().chain(std::iter::repeat(usize::MAX));

@@ -12,10 +12,12 @@ mod with_kafka;
 mod with_kafkajs;
 mod with_kcat;
 
+use ottla_tests::effort::Effort;
+
 /// The program under test.
 const HOST: &str = env!("CARGO_BIN_EXE_ottla-host");
 
 /// Whether somebody asked for the long form of everything, as `cargo verify --full` does.
 fn is_full() -> bool {
-    std::env::var_os("OTTLA_VERIFY").is_some_and(|effort| effort == "full")
+    Effort::asked() == Effort::Full
 }

@@ -6,8 +6,11 @@ use std::{
     sync::{LazyLock, Mutex, PoisonError},
 };
 
-use ottla_tests::tools;
 pub use ottla_tests::tools::{Output, run};
+use ottla_tests::{
+    host::{Host, Options},
+    tools,
+};
 
 /// What a test cannot do without.
 fn needed<T>(got: Result<T, String>) -> T {
@@ -24,7 +27,21 @@ pub fn kcat() -> Command {
 
 /// One of Apache Kafka's programs by the class it begins in, or one of ours in Java by its source.
 pub fn kafka(program: &str) -> Command {
-    needed(tools::kafka(tools::FOR_SHORT, program))
+    static CLASSES: LazyLock<String> =
+        LazyLock::new(|| format!("-XX:SharedArchiveFile={}", archive_classes().display()));
+    needed(tools::kafka(&[tools::FOR_SHORT, &[&CLASSES, "-Xlog:disable"]].concat(), program))
+}
+
+/// The tests start some 250 JVMs, and half of each one's time would go into loading the same client. A JVM does without the
+/// archive where none came of this.
+fn archive_classes() -> PathBuf {
+    let archive = Path::new(env!("CARGO_TARGET_TMPDIR")).join("kafka.jsa");
+    let at_exit = format!("-XX:ArchiveClassesAtExit={}", archive.display());
+    let mut topics =
+        needed(tools::kafka(&[tools::FOR_SHORT, &[&at_exit]].concat(), "org.apache.kafka.tools.TopicCommand"));
+    let host = Host::start(Options::default()).expect("a broker in memory");
+    run(topics.args(["--describe", "--bootstrap-server", &host.address().to_string()]), b"");
+    archive
 }
 
 /// A program in Python, with confluent-kafka to import.

@@ -1,9 +1,6 @@
 //! `cargo host` and `cargo sim`: builds a program of the tests' crate and hands over to it.
 
-use std::{
-    env::consts::EXE_SUFFIX,
-    process::{Command, ExitCode},
-};
+use std::process::{Command, ExitCode};
 
 use crate::{REFUSED, run};
 
@@ -17,8 +14,7 @@ pub fn hand_over_to(program: &str, what: &str, arguments: &[String]) -> ExitCode
         return ExitCode::FAILURE;
     }
     // Started where the caller stands: the directory a caller names is the caller's, not the project's.
-    let path = run::target_dir().join("release").join(format!("{program}{EXE_SUFFIX}"));
-    let why = hand_over(Command::new(path).args(arguments));
+    let why = hand_over(Command::new(run::built("release", program)).args(arguments));
     why.unwrap_or_else(|why| {
         eprintln!("{what} does not start: {why}");
         ExitCode::from(REFUSED)

@@ -1,6 +1,6 @@
 //! `cargo play`: the engine for the browser, the page around it, and a server on loopback.
 
-mod build;
+pub mod build;
 mod serve;
 
 use std::{

@@ -27,6 +27,11 @@ pub fn target_dir() -> PathBuf {
     }
 }
 
+/// A program of the workspace, in the folder of its profile.
+pub fn built(folder: &str, program: &str) -> PathBuf {
+    target_dir().join(folder).join(format!("{program}{}", env::consts::EXE_SUFFIX))
+}
+
 /// The cargo that runs us.
 pub fn cargo(arguments: &[&str]) -> Command {
     command(env::var_os("CARGO").unwrap_or_else(|| "cargo".into()), arguments)

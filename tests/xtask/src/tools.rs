@@ -23,6 +23,8 @@ pub enum Tool {
     Chromium,
     Chromedriver,
     Firefox,
+    /// Without one every Chinese character is a narrow box, and nothing that is measured of such a page is true.
+    ChineseFont,
     Kcat,
     Java,
     Maven,
@@ -102,7 +104,7 @@ impl Toolbox {
 impl Tool {
     fn variable(self) -> Option<&'static str> {
         match self {
-            Self::WasmTarget | Self::NodePackages | Self::WasmBindgen | Self::WasmPack => None,
+            Self::WasmTarget | Self::NodePackages | Self::WasmBindgen | Self::WasmPack | Self::ChineseFont => None,
             Self::Chromium => Some("OTTLA_CHROMIUM"),
             Self::Chromedriver => Some("OTTLA_CHROMEDRIVER"),
             Self::Firefox => Some("OTTLA_FIREFOX"),

@@ -1,6 +1,6 @@
 //! `cargo verify`: every suite, then one summary.
 //!
-//! Two lanes run side by side, of about the same length: what is native, and what is in a browser or in Node. Within a lane
+//! Two lanes run side by side, of about the same length: what cargo runs, and the page with its tests. Within a lane
 //! suites take turns, in the order of their list, but one whose tools are still being got lets the next go first.
 
 mod lane;
@@ -28,7 +28,7 @@ pub struct Options {
     /// All of it, however long it takes
     #[arg(long)]
     full: bool,
-    /// Only suites whose name has one of these words
+    /// Only suites whose name has one of these words, and those that they run on
     suites: Vec<String>,
 }
 
@@ -57,12 +57,7 @@ pub fn verify(options: &Options) -> ExitCode {
         (_, true) => Effort::Full,
         _ => Effort::Plain,
     };
-    let chosen: Vec<_> = suites::all(effort)
-        .into_iter()
-        .filter(|suite| {
-            options.suites.is_empty() || options.suites.iter().any(|word| suite.name.contains(word.as_str()))
-        })
-        .collect();
+    let chosen = suites::chosen(effort, &options.suites);
     if chosen.is_empty() {
         eprintln!("no suite has such a name; there are: {}", suites::names(effort).join(", "));
         return ExitCode::from(crate::REFUSED);
@@ -70,12 +65,12 @@ pub fn verify(options: &Options) -> ExitCode {
     group::end_all_on_interrupt();
     let start = Instant::now();
     let wanted: BTreeSet<_> = chosen.iter().flat_map(|suite| suite.needs.iter().copied()).collect();
-    let (cargo, browsers): (Vec<_>, Vec<_>) = chosen.iter().partition(|suite| suite.lane == Lane::Cargo);
+    let (cargo, web): (Vec<_>, Vec<_>) = chosen.iter().partition(|suite| suite.lane == Lane::Cargo);
     let toolbox = Toolbox::default();
     let context = lane::Context { toolbox: &toolbox, effort, must_all_be_there: tools::must_all_be_there() };
     let mut ended = std::thread::scope(|scope| {
         scope.spawn(|| toolbox.get(&wanted));
-        let other = scope.spawn(|| lane::run(&context, browsers));
+        let other = scope.spawn(|| lane::run(&context, web));
         let mut ended = lane::run(&context, cargo);
         ended.extend(other.join().expect("a lane has no panic of its own"));
         ended

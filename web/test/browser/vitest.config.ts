@@ -1,22 +1,38 @@
+import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
 
-/** What a run for one browser alone leaves to the other: what needs Chromium or no browser, and what needs both. */
-const LEFT: Record<string, string[]> = {
-  firefox: ['accessible', 'budget', 'lab', 'lab-accessible', 'picture', 'states'],
-  chromium: ['share-link'],
-};
+const HERE = new URL('.', import.meta.url);
+const ENDING = '.test.ts';
+const ALL = readdirSync(HERE)
+  .filter(file => file.endsWith(ENDING))
+  .map(file => file.slice(0, -ENDING.length));
 
-/** Browsers are heavy: one file at a time, each with its own profile. */
+/** It needs both browsers, which the run for Firefox has. */
+const ACROSS = 'share-link';
+/** What Firefox does in its own way (storage, Workers, the keyboard, the security policy), and a visit from end to end. */
+const SMOKE = ['code', 'durability', 'journey', 'kafkajs', 'offline', 'rare', 'refusals', 'storage', 'workers'];
+
+/** The others name Chromium, or need no browser. */
+const isForEach = (name: string) => readFileSync(new URL(name + ENDING, HERE), 'utf8').includes('.each(BROWSERS)');
+
+function chosen({ OTTLA_BROWSER: browser, OTTLA_VERIFY: effort }: NodeJS.ProcessEnv): string[] {
+  if (browser === 'chromium') return ALL.filter(name => name !== ACROSS);
+  if (browser === 'firefox') return [ACROSS, ...(effort === 'plain' ? SMOKE : ALL.filter(isForEach))];
+  return ALL;
+}
+
+/** Each file has a browser of its own, which waits for elections and time-outs half of its time: so two at once. */
 export default defineConfig({
-  root: fileURLToPath(new URL('../..', import.meta.url)),
+  root: fileURLToPath(new URL('../..', HERE)),
   test: {
-    include: ['test/browser/**/*.test.ts'],
-    exclude: (LEFT[process.env['OTTLA_BROWSER'] ?? ''] ?? []).map(name => `test/browser/${name}.test.ts`),
+    include: chosen(process.env).map(name => `test/browser/${name}${ENDING}`),
     globalSetup: ['test/browser/drive/built.ts'],
     environment: 'node',
-    fileParallelism: false,
-    testTimeout: 120_000,
-    hookTimeout: 120_000,
+    maxWorkers: 2,
+    // Loading the two drivers anew would take each file a second or two.
+    isolate: false,
+    testTimeout: 300_000,
+    hookTimeout: 300_000,
   },
 });

@@ -12,9 +12,18 @@ use crate::{
 };
 
 const STEPS: usize = 4;
-/// The packages that become wasm modules, and the profile of each.
-const MODULES: [(&str, &str); 2] = [("ottla-wasm", "page"), ("ottla-lab", "lab")];
-const QUICK: [(&str, &str); 2] = [("ottla-wasm", "quick"), ("ottla-lab", "quick")];
+
+/// A package that becomes a wasm module.
+#[derive(Clone, Copy, Debug)]
+pub struct Module {
+    package: &'static str,
+    pub folder: &'static str,
+    pub profile: &'static str,
+}
+
+pub const ENGINE: Module = Module { package: "ottla-wasm", folder: "wasm", profile: "page" };
+pub const LAB: Module = Module { package: "ottla-lab", folder: "wasm/lab", profile: "lab" };
+const MODULES: [Module; 2] = [ENGINE, LAB];
 /// What wasm-opt does to a module: of functions that are the same one stays, and those of one generic function stand side by
 /// side, where compression finds that they are alike. All that `-Oz` does would make it a seventh smaller, and a seventh
 /// larger once it is compressed.
@@ -31,7 +40,7 @@ const PASSES: [&str; 7] = [
 /// Leaves the page in `web/dist`.
 pub fn build(is_quick: bool) -> Result<(), String> {
     let start = Instant::now();
-    let modules = if is_quick { QUICK } else { MODULES };
+    let modules = if is_quick { MODULES.map(|module| Module { profile: "quick", ..module }) } else { MODULES };
     node::is_there()?;
     rust::wasm_target()?;
     step(1, "the engine and the Lab for the browser (minutes the first time)");
@@ -56,14 +65,14 @@ fn step(number: usize, what: &str) {
 }
 
 /// Side by side: most of the time of each is one thread that optimizes the whole module.
-fn compile(modules: [(&str, &str); 2]) -> Result<(), String> {
+fn compile(modules: [Module; 2]) -> Result<(), String> {
     thread::scope(|scope| {
-        let [engine, lab] = modules.map(|(package, profile)| scope.spawn(move || module(package, profile)));
+        let [engine, lab] = modules.map(|each| scope.spawn(move || module(each)));
         [engine, lab].into_iter().try_for_each(|build| build.join().expect("a build ends with a word, not a panic"))
     })
 }
 
-fn module(package: &str, profile: &str) -> Result<(), String> {
+fn module(Module { package, profile, .. }: Module) -> Result<(), String> {
     let mut command = run::cargo(&["build", "--package", package, "--profile", profile, "--lib"]);
     command.args(["--target", rust::WASM_TARGET]);
     run::succeeds(&mut command).map_err(|why| format!("{package} does not build: {why}"))
@@ -74,10 +83,10 @@ fn glue_folder() -> PathBuf {
     run::root().join("web").join("src").join("internal").join("wasm")
 }
 
-fn glue(modules: [(&str, &str); 2]) -> Result<(), String> {
+fn glue(modules: [Module; 2]) -> Result<(), String> {
     let mut command = run::cargo(&["run", "--quiet", "--package", "xtask-page", "--"]);
     command.arg(glue_folder());
-    for (package, profile) in modules {
+    for Module { package, profile, .. } in modules {
         let file = format!("{}.wasm", package.replace('-', "_"));
         command.arg(run::target_dir().join(rust::WASM_TARGET).join(profile).join(file));
     }
@@ -85,7 +94,7 @@ fn glue(modules: [(&str, &str); 2]) -> Result<(), String> {
 }
 
 fn pack() -> Result<(), String> {
-    for (package, _) in MODULES {
+    for Module { package, .. } in MODULES {
         let module = glue_folder().join(format!("{}_bg.wasm", package.replace('-', "_")));
         let mut command = node::script("binaryen/bin/wasm-opt");
         command.args(PASSES).arg(&module).arg("--output").arg(&module);

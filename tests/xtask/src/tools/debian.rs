@@ -1,4 +1,4 @@
-//! Browsers, clients, Java and Python: from the PATH, or from Debian's packages where we are root and apt-get is there.
+//! Browsers, a font, clients, Java and Python: from the PATH, or from Debian's packages where we are root and apt-get is there.
 
 use std::{collections::BTreeSet, path::PathBuf, time::Instant};
 
@@ -23,6 +23,7 @@ const ALL: &[Wanted] = &[
     Wanted { tool: Tool::Chromium, programs: &["chromium", "chromium-browser", "google-chrome"], package: "chromium" },
     Wanted { tool: Tool::Chromedriver, programs: &["chromedriver"], package: "chromium-driver" },
     Wanted { tool: Tool::Firefox, programs: &["firefox-esr", "firefox"], package: "firefox-esr" },
+    Wanted { tool: Tool::ChineseFont, programs: &[], package: "fonts-wqy-microhei" },
     Wanted { tool: Tool::Kcat, programs: &["kcat", "kafkacat"], package: "kcat" },
     Wanted { tool: Tool::Java, programs: &["java"], package: "openjdk-17-jdk-headless" },
     Wanted { tool: Tool::Maven, programs: &["mvn"], package: "maven" },
@@ -44,15 +45,22 @@ pub fn get(toolbox: &Toolbox, wanted: &BTreeSet<Tool>) {
     let installed = may_install().and_then(|()| install(&missing));
     for one in missing {
         let found = one.find().ok_or_else(|| match &installed {
-            Ok(()) => format!("{} is missing, though its package {} was installed", one.programs[0], one.package),
-            Err(why) => format!("{} is missing (Debian's package {}): {why}", one.programs[0], one.package),
+            Ok(()) => format!("{} is missing, though its package {} was installed", one.name(), one.package),
+            Err(why) => format!("{} is missing (Debian's package {}): {why}", one.name(), one.package),
         });
         toolbox.settle(one.tool, found);
     }
 }
 
 impl Wanted {
+    fn name(&self) -> &'static str {
+        self.programs.first().unwrap_or(&self.package)
+    }
+
     fn find(&self) -> Option<PathBuf> {
+        if self.tool == Tool::ChineseFont {
+            return has_chinese_font().then(PathBuf::new);
+        }
         let found = self.programs.iter().find_map(|program| path::find(program))?;
         if self.tool == Tool::Java {
             let version = run::output(&mut run::command(&found, &["-version"]))?;
@@ -66,6 +74,12 @@ impl Wanted {
         }
         Some(found)
     }
+}
+
+/// Other systems than Linux come with one.
+fn has_chinese_font() -> bool {
+    let listed = || run::output(&mut run::command("fc-list", &["--quiet", ":lang=zh-cn"]));
+    !cfg!(target_os = "linux") || listed().is_some()
 }
 
 fn may_install() -> Result<(), String> {

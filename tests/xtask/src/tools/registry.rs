@@ -150,7 +150,7 @@ impl Program {
         };
         command.args(["install", self.package, "--version", &self.version, "--force"]).args(self.arguments);
         command.arg("--root").arg(&folder).env("CARGO_TARGET_DIR", folder.join("build"));
-        let profile = [("OPT_LEVEL", "1"), ("DEBUG", "0"), ("LTO", "off"), ("CODEGEN_UNITS", "16")];
+        let profile = [("OPT_LEVEL", "0"), ("DEBUG", "0"), ("LTO", "off"), ("CODEGEN_UNITS", "16")];
         for (name, value) in profile {
             command.env(format!("CARGO_PROFILE_RELEASE_{name}"), value);
         }

@@ -1,9 +1,13 @@
 //! The suites: what each of them runs, and with what.
+//!
+//! Building the core takes minutes, so suites share their builds (decision 17). Native ones name no package: cargo joins the
+//! features of those that it is asked for, and another choice is another build of all that stands on them.
 
-use std::{fs, path::PathBuf, process::Command};
+use std::{ffi::OsStr, fs, path::PathBuf, process::Command};
 
 use super::{Effort, licences, worlds};
 use crate::{
+    play::build::{ENGINE, LAB, Module},
     run,
     tools::{Tool, Toolbox, node, rust},
 };
@@ -11,7 +15,7 @@ use crate::{
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Lane {
     Cargo,
-    Browsers,
+    Web,
 }
 
 /// What a suite does.
@@ -57,6 +61,7 @@ impl Suite {
 }
 
 const PAGE: &str = "page";
+const DIGESTS: &str = "native digests";
 
 /// Packages that are something in a browser only.
 const WITHOUT_BROWSERS: [&str; 6] = ["--exclude", "ottla-js", "--exclude", "ottla-wasm", "--exclude", "ottla-lab"];
@@ -79,41 +84,39 @@ const ALL: &[Suite] = {
         Suite::new("franz-go", Cargo, Full, Programs(with_franz_go)).needs(&[Tool::Go]).optional(),
         Suite::new("Apache Kafka", Cargo, Plain, Programs(with_kafka)).needs(&[Tool::Java, Tool::Maven]),
         Suite::new("benches build", Cargo, Plain, Programs(benches_build)),
-        Suite::new(PAGE, Browsers, Plain, Programs(page)).needs(&[Tool::WasmTarget, Tool::NodePackages]),
-        Suite::new("web check", Browsers, Fast, Programs(web_check)).needs(&[Tool::NodePackages]),
-        Suite::new("web unit", Browsers, Fast, Programs(web_unit)).needs(&[Tool::NodePackages]),
-        Suite::new("web in Chromium", Browsers, Plain, Programs(web_in_chromium))
-            .needs(&[Tool::NodePackages, Tool::Chromium])
+        Suite::new(DIGESTS, Cargo, Plain, Programs(native_digests)),
+        Suite::new("wasm in Node", Cargo, Plain, Programs(wasm_in_node))
+            .needs(&[Tool::WasmTarget, Tool::WasmBindgen, Tool::WasmPack, Tool::NodePackages])
+            .after(DIGESTS),
+        Suite::new("wasm in Chromium", Cargo, Plain, Programs(wasm_in_chromium))
+            .needs(&[Tool::WasmTarget, Tool::WasmBindgen, Tool::WasmPack, Tool::Chromium, Tool::Chromedriver])
+            .after(DIGESTS),
+        Suite::new("wasm in Firefox", Cargo, Plain, Programs(wasm_in_firefox))
+            .needs(&[Tool::WasmTarget, Tool::WasmBindgen, Tool::WasmPack, Tool::Firefox, Tool::Geckodriver])
+            .after(DIGESTS),
+        Suite::new(PAGE, Web, Plain, Programs(page)).needs(&[Tool::WasmTarget, Tool::NodePackages]),
+        Suite::new("web check", Web, Fast, Programs(web_check)).needs(&[Tool::NodePackages]),
+        Suite::new("web unit", Web, Fast, Programs(web_unit)).needs(&[Tool::NodePackages]),
+        Suite::new("web in Chromium", Web, Plain, Programs(web_in_chromium))
+            .needs(&[Tool::NodePackages, Tool::Chromium, Tool::ChineseFont])
             .after(PAGE),
         // A link goes from one browser to the other.
-        Suite::new("web in Firefox", Browsers, Plain, Programs(web_in_firefox))
-            .needs(&[Tool::NodePackages, Tool::Firefox, Tool::Chromium])
+        Suite::new("web in Firefox", Web, Plain, Programs(web_in_firefox))
+            .needs(&[Tool::NodePackages, Tool::Firefox, Tool::Chromium, Tool::ChineseFont])
             .after(PAGE),
-        Suite::new("wasm in Node", Browsers, Plain, Programs(wasm_in_node)).needs(&[
-            Tool::WasmTarget,
-            Tool::WasmBindgen,
-            Tool::WasmPack,
-            Tool::NodePackages,
-        ]),
-        Suite::new("wasm in Chromium", Browsers, Plain, Programs(wasm_in_chromium)).needs(&[
-            Tool::WasmTarget,
-            Tool::WasmBindgen,
-            Tool::WasmPack,
-            Tool::Chromium,
-            Tool::Chromedriver,
-        ]),
-        Suite::new("wasm in Firefox", Browsers, Plain, Programs(wasm_in_firefox)).needs(&[
-            Tool::WasmTarget,
-            Tool::WasmBindgen,
-            Tool::WasmPack,
-            Tool::Firefox,
-            Tool::Geckodriver,
-        ]),
     ]
 };
 
 pub fn all(effort: Effort) -> Vec<Suite> {
     ALL.iter().copied().filter(|suite| suite.from <= effort).collect()
+}
+
+/// Those whose name has one of the words, with what they run on. No words: all.
+pub fn chosen(effort: Effort, words: &[String]) -> Vec<Suite> {
+    let is_named = |suite: &Suite| words.is_empty() || words.iter().any(|word| suite.name.contains(word.as_str()));
+    let all = all(effort);
+    let is_needed = |suite: &Suite| all.iter().any(|other| is_named(other) && other.after == Some(suite.name));
+    all.iter().copied().filter(|suite| is_named(suite) || is_needed(suite)).collect()
 }
 
 pub fn names(effort: Effort) -> Vec<&'static str> {
@@ -146,9 +149,7 @@ fn clippy_for_wasm(_: &Toolbox, _: Effort) -> Result<Vec<Command>, String> {
 
 /// All but the target `real`, which asks programs of others and is split into suites by what they need.
 fn native_tests(_: &Toolbox, _: Effort) -> Result<Vec<Command>, String> {
-    let mut command = run::cargo(&["test", "--workspace", "--exclude", "xtask-page"]);
-    command.args(WITHOUT_BROWSERS).arg("--no-fail-fast");
-    Ok(vec![command])
+    Ok(vec![run::cargo(&["test", "--no-fail-fast"])])
 }
 
 /// Through its door, as anyone runs them.
@@ -157,7 +158,11 @@ fn mutants(_: &Toolbox, _: Effort) -> Result<Vec<Command>, String> {
 }
 
 fn of_worlds(_: &Toolbox, effort: Effort) -> Result<Vec<Command>, String> {
-    worlds::worlds(effort)
+    Ok(worlds::of_this_commit(effort))
+}
+
+fn native_digests(_: &Toolbox, effort: Effort) -> Result<Vec<Command>, String> {
+    Ok(worlds::digests(effort))
 }
 
 fn with_kcat(_: &Toolbox, _: Effort) -> Result<Vec<Command>, String> {
@@ -182,7 +187,7 @@ fn with_franz_go(_: &Toolbox, _: Effort) -> Result<Vec<Command>, String> {
 
 /// The tests that ask one program of others.
 fn real(module: &str) -> Command {
-    run::cargo(&["test", "--package", "ottla-tests", "--test", "real", "--", module])
+    run::cargo(&["test", "--test", "real", "--", module])
 }
 
 /// Members of groups wait for each other most of the time.
@@ -192,7 +197,7 @@ fn all_at_once(mut tests: Command) -> Command {
 }
 
 fn benches_build(_: &Toolbox, _: Effort) -> Result<Vec<Command>, String> {
-    Ok(vec![run::cargo(&["build", "--package", "ottla-tests", "--benches"])])
+    Ok(vec![run::cargo(&["build", "--bench", "*"])])
 }
 
 /// Through its door, as anyone builds it.
@@ -222,48 +227,41 @@ fn web_in(browser: &str) -> Command {
     command
 }
 
-fn wasm_in_node(toolbox: &Toolbox, effort: Effort) -> Result<Vec<Command>, String> {
-    let command = run::command(tool(toolbox, Tool::WasmPack)?, &["test", "--node", "wasm/lab"]);
-    Ok(behind_native_worlds(effort, vec![command]))
+fn wasm_in_node(toolbox: &Toolbox, _: Effort) -> Result<Vec<Command>, String> {
+    Ok(vec![wasm_pack(toolbox, &["--node".as_ref()], LAB)?])
 }
 
-fn wasm_in_chromium(toolbox: &Toolbox, effort: Effort) -> Result<Vec<Command>, String> {
-    wasm_in(toolbox, effort, ["--chrome", "--chromedriver"], Tool::Chromedriver)
+fn wasm_in_chromium(toolbox: &Toolbox, _: Effort) -> Result<Vec<Command>, String> {
+    wasm_in(toolbox, ["--chrome", "--chromedriver"], Tool::Chromedriver)
 }
 
-fn wasm_in_firefox(toolbox: &Toolbox, effort: Effort) -> Result<Vec<Command>, String> {
-    wasm_in(toolbox, effort, ["--firefox", "--geckodriver"], Tool::Geckodriver)
+fn wasm_in_firefox(toolbox: &Toolbox, _: Effort) -> Result<Vec<Command>, String> {
+    wasm_in(toolbox, ["--firefox", "--geckodriver"], Tool::Geckodriver)
 }
 
 fn tool(toolbox: &Toolbox, tool: Tool) -> Result<PathBuf, String> {
     toolbox.path_of(tool).ok_or_else(|| format!("{tool:?} is not there"))
 }
 
-/// What worlds come to natively is written down first, and the tests compare.
-fn behind_native_worlds(effort: Effort, mut tests: Vec<Command>) -> Vec<Command> {
-    let seeds = if effort == Effort::Full { "200" } else { "10" };
-    let out = run::target_dir().join("verify").join("worlds.txt");
-    let mut worlds =
-        run::cargo(&["run", "--quiet", "--package", "ottla-tests", "--bin", "ottla-worlds", "--", "--seeds", seeds]);
-    worlds.arg("--out").arg(&out);
-    for test in &mut tests {
-        test.env("OTTLA_WORLDS", &out);
-    }
-    tests.insert(0, worlds);
-    tests
+fn wasm_in(toolbox: &Toolbox, [browser, option]: [&str; 2], driver: Tool) -> Result<Vec<Command>, String> {
+    let (driver, webdriver) = (tool(toolbox, driver)?, webdriver(toolbox)?);
+    let place = ["--headless".as_ref(), browser.as_ref(), option.as_ref(), driver.as_os_str()];
+    let tests = [ENGINE, LAB].map(|module| {
+        let mut command = wasm_pack(toolbox, &place, module)?;
+        command.env("WASM_BINDGEN_TEST_WEBDRIVER_JSON", &webdriver);
+        // Seconds for all tests of one program; a test that hangs is ended by this, sooner than by our own limit.
+        command.env("WASM_BINDGEN_TEST_TIMEOUT", "600");
+        Ok(command)
+    });
+    tests.into_iter().collect()
 }
 
-fn wasm_in(toolbox: &Toolbox, effort: Effort, options: [&str; 2], driver: Tool) -> Result<Vec<Command>, String> {
-    let (pack, driver, webdriver) = (tool(toolbox, Tool::WasmPack)?, tool(toolbox, driver)?, webdriver(toolbox)?);
-    let tests = ["wasm", "wasm/lab"].map(|package| {
-        let mut command = run::command(&pack, &["test", "--headless"]);
-        command.args(options).arg(&driver).arg(package);
-        command.env("WASM_BINDGEN_TEST_WEBDRIVER_JSON", &webdriver);
-        // Seconds for all tests of one file; a test that hangs is ended by this, sooner than by our own limit.
-        command.env("WASM_BINDGEN_TEST_TIMEOUT", "600");
-        command
-    });
-    Ok(behind_native_worlds(effort, tests.into()))
+/// A module's tests, over the very build of the core that the page ships.
+fn wasm_pack(toolbox: &Toolbox, place: &[&OsStr], module: Module) -> Result<Command, String> {
+    let mut command = run::command(tool(toolbox, Tool::WasmPack)?, &["test"]);
+    command.args(place).args([module.folder, "--profile", module.profile]);
+    command.env("OTTLA_WORLDS", worlds::digests_file());
+    Ok(command)
 }
 
 /// The driver's settings of the tree, with the browsers that were found.
@@ -297,6 +295,14 @@ mod tests {
         let (fast, plain, full) = (names(Effort::Fast), names(Effort::Plain), names(Effort::Full));
         assert!(fast.len() < plain.len() && fast.iter().all(|name| plain.contains(name)));
         assert!(plain.iter().all(|name| full.contains(name)));
+    }
+
+    #[test]
+    fn a_suite_that_is_asked_for_brings_what_it_runs_on() {
+        let of =
+            |word: &str| chosen(Effort::Plain, &[word.to_owned()]).iter().map(|suite| suite.name).collect::<Vec<_>>();
+        assert_eq!(of("Firefox"), [DIGESTS, "wasm in Firefox", PAGE, "web in Firefox"]);
+        assert_eq!(of("kcat"), ["kcat"]);
     }
 
     #[test]

@@ -1,23 +1,45 @@
-//! The worlds that a verify runs beside the tests' own: other seeds with each commit, the same for everybody who has it.
+//! The worlds that a verify runs beside the tests' own.
 
-use std::process::Command;
+use std::{path::PathBuf, process::Command};
 
 use super::Effort;
 use crate::run;
 
-/// Seeds in the twenty seconds that a verify has for them, with two cores.
+/// Seeds: each takes a core less than a second.
 const PLAIN: u64 = 60;
 const FULL: u64 = 2_000;
 /// Where there is no commit to go by.
 const START: u64 = 1_000;
 
-pub fn worlds(effort: Effort) -> Result<Vec<Command>, String> {
+/// Other seeds with each commit, the same for everybody who has it.
+pub fn of_this_commit(effort: Effort) -> Vec<Command> {
     let commit = run::output(&mut run::command("git", &["rev-parse", "HEAD"]));
     let start = commit.as_deref().and_then(start_of).unwrap_or(START);
     let seeds = if effort == Effort::Full { FULL } else { PLAIN };
-    let mut command = run::cargo(&["run", "--release", "--package", "ottla-tests", "--bin", "ottla-sim", "--"]);
-    command.args(["--start", &start.to_string(), "--seeds", &seeds.to_string()]);
-    Ok(vec![command])
+    let (build, mut sim) = program("ottla-sim", effort);
+    sim.args(["--start", &start.to_string(), "--seeds", &seeds.to_string()]);
+    vec![build, sim]
+}
+
+/// Writes down what worlds come to natively, for the tests that run the same ones as wasm.
+pub fn digests(effort: Effort) -> Vec<Command> {
+    let (build, mut worlds) = program("ottla-worlds", effort);
+    worlds.args(["--seeds", if effort == Effort::Full { "200" } else { "10" }, "--out"]).arg(digests_file());
+    vec![build, worlds]
+}
+
+pub fn digests_file() -> PathBuf {
+    run::target_dir().join("verify").join("worlds.txt")
+}
+
+/// What builds it, and the program. A release build takes minutes, which only thousands of seeds win back; and `cargo run` would
+/// build the core anew, for want of the features that tests' packages add.
+fn program(name: &str, effort: Effort) -> (Command, Command) {
+    let (build, folder) = match effort {
+        Effort::Full => (run::cargo(&["build", "--release", "--package", "ottla-tests", "--bin", name]), "release"),
+        _ => (run::cargo(&["build", "--test", "sim", "--bin", name]), "debug"),
+    };
+    (build, run::command(run::built(folder, name), &[]))
 }
 
 /// Of a commit's first digits: enough for no two to be near each other, few enough to be typed again.

@@ -7,7 +7,7 @@ const TAGS = ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa', 'best-prac
 
 /** What axe finds wrong with the page as it is, one line each. */
 export async function violations(tab: Tab): Promise<string[]> {
-  await tab.driver.evaluate(`if (!globalThis.axe) { ${AXE} }; undefined`);
+  if (await tab.look('return !globalThis.axe')) await tab.driver.evaluate(`${AXE}; undefined`);
   return tab.look<string[]>(
     `const { violations } = await axe.run(document, { runOnly: of, resultTypes: ['violations'] });
      return violations.flatMap(({ id, nodes }) => nodes.map(node => id + ': ' + node.target.flat().join(' ') + ' ' + (node.any[0]?.message ?? node.failureSummary)));`,

@@ -11,7 +11,8 @@ import { fileURLToPath } from 'node:url';
 import type { ScreenId } from '../../../src/internal/screen/screens.js';
 
 export const SCREENSHOTS = fileURLToPath(new URL('../screenshots/', import.meta.url));
-const PATIENCE = 20_000;
+/** Only what never comes is waited for so long: two browsers and a compiler may share two cores. */
+const PATIENCE = 60_000;
 
 /** What both drivers have. */
 export interface Driver {

@@ -1,14 +1,10 @@
 //! The script of inputs in the browser: the same numbers as natively.
 
-#![cfg(target_arch = "wasm32")]
-
 use ottla_contract::{
     PlainBroker,
     script::{NODE_EFFECTS, NODE_TRACE, PLAIN_EFFECTS, node, play},
 };
-use wasm_bindgen_test::{wasm_bindgen_test, wasm_bindgen_test_configure};
-
-wasm_bindgen_test_configure!(run_in_dedicated_worker);
+use wasm_bindgen_test::wasm_bindgen_test;
 
 #[wasm_bindgen_test]
 fn the_script_does_the_same_everywhere() {

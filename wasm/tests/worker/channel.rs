@@ -1,7 +1,5 @@
 //! Connections within the page, as a machine sees them.
 
-#![cfg(target_arch = "wasm32")]
-
 use std::{cell::RefCell, future::poll_fn, ops::ControlFlow, rc::Rc};
 
 use bytes::Bytes;
@@ -18,10 +16,8 @@ use ottla_wasm::{
     clock::PageClock,
 };
 use wasm_bindgen_futures::spawn_local;
-use wasm_bindgen_test::{wasm_bindgen_test, wasm_bindgen_test_configure};
+use wasm_bindgen_test::wasm_bindgen_test;
 use web_sys::MessageChannel;
-
-wasm_bindgen_test_configure!(run_in_dedicated_worker);
 
 /// Notes what it is given, and does nothing.
 #[derive(Clone, Default)]

@@ -1,7 +1,5 @@
 //! What the browser does to a database, and what storage says of it.
 
-#![cfg(target_arch = "wasm32")]
-
 use bytes::Bytes;
 use ottla_core::{
     effect::{Outcome, StorageErrorKind, WriteOp},
@@ -9,9 +7,7 @@ use ottla_core::{
 };
 use ottla_wasm::idb::{Durability, IdbStorage};
 use wasm_bindgen::{JsValue, prelude::wasm_bindgen};
-use wasm_bindgen_test::{wasm_bindgen_test, wasm_bindgen_test_configure};
-
-wasm_bindgen_test_configure!(run_in_dedicated_worker);
+use wasm_bindgen_test::wasm_bindgen_test;
 
 #[wasm_bindgen(inline_js = "
 const put = IDBObjectStore.prototype.put;

@@ -1,12 +1,8 @@
 //! The storage contract on IndexedDB, in a dedicated Worker, where the engine lives.
 
-#![cfg(target_arch = "wasm32")]
-
 use ottla_contract::storage::Disk;
 use ottla_wasm::idb::{Durability, IdbStorage};
-use wasm_bindgen_test::{wasm_bindgen_test, wasm_bindgen_test_configure};
-
-wasm_bindgen_test_configure!(run_in_dedicated_worker);
+use wasm_bindgen_test::wasm_bindgen_test;
 
 struct Database(String);
 

@@ -1,7 +1,5 @@
 //! A live cluster over IndexedDB: what it keeps, who may open it, and what becomes of it when the database goes.
 
-#![cfg(target_arch = "wasm32")]
-
 mod page;
 
 use ottla_wasm::{
@@ -9,9 +7,7 @@ use ottla_wasm::{
     idb::IdbStorage,
 };
 use page::*;
-use wasm_bindgen_test::{wasm_bindgen_test, wasm_bindgen_test_configure};
-
-wasm_bindgen_test_configure!(run_in_dedicated_worker);
+use wasm_bindgen_test::wasm_bindgen_test;
 
 #[wasm_bindgen_test]
 async fn what_was_produced_is_read_again_after_a_stop_and_after_a_kill() {

@@ -1,15 +1,11 @@
 //! One holder of a name at a time.
 
-#![cfg(target_arch = "wasm32")]
-
 use std::time::Duration;
 
 use futures::{FutureExt, join};
 use gloo_timers::future::TimeoutFuture;
 use ottla_wasm::lock::WebLock;
-use wasm_bindgen_test::{wasm_bindgen_test, wasm_bindgen_test_configure};
-
-wasm_bindgen_test_configure!(run_in_dedicated_worker);
+use wasm_bindgen_test::wasm_bindgen_test;
 
 async fn take(name: &str, patience: u64) -> Option<WebLock> {
     WebLock::take(name, Duration::from_millis(patience)).await.expect("Web Locks")
