@@ -102,6 +102,11 @@ test('who goes to a screen is at its title, and by the address too', async () =>
   expect(await at()).toEqual(['#live/topics/orders', 'screen-title', 'Topics']);
 });
 
+test('a short log has its cells even where nobody can read what they hold', async () => {
+  await tab.show('cluster');
+  await tab.has('[data-partition="2"] [data-broker="3"] [data-offset="2"]', '…');
+});
+
 test('text keeps its meaning where colours are the reader’s own', async () => {
   const has = (selector: string) => tab.look('return root.querySelector(of) !== null', selector);
   await tab.show('messages');

@@ -140,7 +140,10 @@ describe.each(BROWSERS)('in %s', (browserName, startBrowser) => {
     expect(found).toEqual({ states: ['serving', 'down', 'serving'], hasTrouble: [false, true, false], missing: [] });
   });
 
-  describe.runIf(browserName === 'chromium')('under load', () => {
+  // The rates and times are promised for Chromium.
+  if (browserName !== 'chromium') return;
+
+  describe('under load', () => {
     const [KILLS, EVERY] = IS_FULL ? [12, 10_000] : [2, 3_000];
 
     test(

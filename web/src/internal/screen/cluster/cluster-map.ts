@@ -5,7 +5,7 @@ import type { RunningCluster } from '../../cluster.js';
 import { failureOf } from '../../failure.js';
 import { newest } from '../../landmarks.js';
 import { text } from '../../locale.js';
-import type { PartitionView } from '../../quorum.js';
+import { partitionsOf, type PartitionView } from '../../quorum.js';
 import type { BrokerStanding } from '../../../public/types.js';
 import { glossary } from '../glossary.js';
 import { guardComposition, Screen } from '../screen.js';
@@ -19,6 +19,7 @@ import { Elections, type Election } from './elections.js';
 import { LinkDrag } from './link-drag.js';
 import { ReplicaRecords, type Values } from './replica-records.js';
 import { replicaTable, type Known } from './replicas.js';
+import { Unrolling } from './unrolling.js';
 import { causeList } from './why-panel.js';
 
 const DONE = { kill: 'notice.broker-kill', stop: 'notice.broker-stop', start: 'notice.broker-start' } as const;
@@ -56,6 +57,7 @@ export class ClusterMap extends Screen {
 
   readonly #records = new ReplicaRecords(() => this.requestUpdate());
   readonly #elections = new Elections();
+  readonly #unrolling = new Unrolling(this);
 
   constructor() {
     super();
@@ -102,7 +104,7 @@ export class ClusterMap extends Screen {
         <div class="map">
           <p class="legend quiet-words">${standings.some(hasRecords) ? text('cluster.legend') : nothing}</p>
           ${brokerBoxes(standings, this.#links, member => this.#actions(member), chaosMarks)}
-          ${replicaTable(standings, this.#known)}
+          ${replicaTable(standings, this.#known, this.#unrolling.of(partitionsOf(standings)))}
         </div>
         ${glossary(TERMS.map(term => [text(`term.${term}`), text(`term.${term}.words`)]))}
       </section>

@@ -24,8 +24,11 @@ export interface Known {
 }
 
 /** Its roles are spelled out: on a phone the rows are no table's for the browser. */
-export function replicaTable(hosts: readonly Host[], known: Known = {}): TemplateResult | typeof nothing {
-  const partitions = partitionsOf(hosts);
+export function replicaTable(
+  hosts: readonly Host[],
+  known: Known = {},
+  partitions: readonly PartitionView[] = partitionsOf(hosts),
+): TemplateResult | typeof nothing {
   if (partitions.length === 0) return nothing;
   return html`<div class="replicas scroll" tabindex="0" role="group" aria-labelledby="replicas-title">
     <table role="table">
@@ -64,12 +67,15 @@ function rows(hosts: readonly Host[], partition: PartitionView, known: Known): T
     inSync: list(inSync, id => (isDown(id) ? text('replicas.down', { broker: id }) : id)),
   };
   const more = below?.(partition);
-  // On all brokers at once, as soon as one has told what they hold: nobody has while records pour in.
+  // On all brokers at once, as soon as one has told what they hold: nobody has while records pour in. A short log has no
+  // strip, and shows them in any case.
   const last = lastOffsets(range);
-  const isRead = hosts.some(({ id }) => {
-    const values = known.records?.values(id, partition.topic, index);
-    return last.some(offset => values?.has(offset));
-  });
+  const isShown =
+    range.to - range.from <= LAST ||
+    hosts.some(({ id }) => {
+      const values = known.records?.values(id, partition.topic, index);
+      return last.some(offset => values?.has(offset));
+    });
   return html`<tbody role="rowgroup" data-partition=${index}>
     <tr role="row">
       <th role="rowheader" scope="row">
@@ -78,7 +84,7 @@ function rows(hosts: readonly Host[], partition: PartitionView, known: Known): T
         <span class="quiet-words">${text('replicas.copies', copies)} ${windowWords(range, ends)}</span>
         ${beside?.(partition) ?? nothing}
       </th>
-      ${hosts.map(host => cell(host, partition, range, isRead ? last : [], known))}
+      ${hosts.map(host => cell(host, partition, range, isShown ? last : [], known))}
     </tr>
     ${
       more
