@@ -1,6 +1,7 @@
 //! One broker process: the core's `Node` in the core's loop, and a look into it between two turns.
 
 mod answer;
+mod indexes;
 
 use std::{
     cell::{Ref, RefCell},
@@ -28,6 +29,7 @@ use ottla_js::error::Refusal;
 use wasm_bindgen_futures::spawn_local;
 
 pub use answer::{Committed, Figures, LogStanding, Question, Told, Troubles, wasm_bytes, word};
+pub use indexes::Indexes;
 
 use crate::{channel::ChannelTransport, clock::PageClock, held::Held, storage::PageStorage, world::World};
 

@@ -107,6 +107,7 @@ export class FakeCluster implements RunningCluster {
         bytes: 0,
         segments: 1,
         newestSegments: [{ baseOffset: 0n, bytes: 0 }],
+        indexes: { offsets: { count: 0, first: [] }, times: { count: 0, first: [] } },
       })),
     };
     this.#topics.set(name, { topic, batches: topic.partitions.map(() => []), configs: new Map() });

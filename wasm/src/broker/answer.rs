@@ -21,7 +21,7 @@ use ottla_js::{
 use serde::{Deserialize, Serialize};
 use wasm_bindgen::JsValue;
 
-use super::Broker;
+use super::{Broker, Indexes};
 use crate::events;
 
 const SETTLE_LOOK: Duration = Duration::from_millis(10);
@@ -131,6 +131,7 @@ pub struct LogStanding {
     pub last_stable: Offset,
     /// Base offset and bytes of the newest segments, oldest first.
     pub newest: Vec<(Offset, f64)>,
+    pub indexes: Indexes,
 }
 
 /// What memory knows to be in storage, which the next broker in its place has to find there.
@@ -262,6 +263,7 @@ fn logs(node: &Node) -> Vec<LogStanding> {
         segments: found.log().segment_count(),
         last_stable: found.last_stable_offset(),
         newest: newest(found.log()),
+        indexes: Indexes::of(found.log()),
     };
     topics.partitions.iter().map(standing).collect()
 }

@@ -10,7 +10,7 @@ use ottla_js::value::to_js;
 use serde::Serialize;
 
 use super::{Cluster, Told};
-use crate::broker::{Figures, LogStanding, Question, wasm_bytes};
+use crate::broker::{Figures, Indexes, LogStanding, Question, wasm_bytes};
 
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
@@ -37,6 +37,7 @@ struct Partition {
     bytes: f64,
     segments: u32,
     newest_segments: Vec<Segment>,
+    indexes: Indexes,
 }
 
 #[derive(Serialize)]
@@ -143,6 +144,7 @@ fn partition_of(logs: &[(BrokerId, Vec<LogStanding>)], topic: &str, told: &Parti
         last_stable_offset: offset(|log| log.last_stable),
         bytes: log.as_ref().map_or(0.0, |log| log.bytes),
         segments: log.as_ref().map_or(0, |log| log.segments),
+        indexes: log.as_ref().map(|log| log.indexes.clone()).unwrap_or_default(),
         newest_segments: log.map(|log| log.newest.into_iter().map(segment_of).collect()).unwrap_or_default(),
     }
 }

@@ -63,12 +63,28 @@ export interface Partition {
   segments: number;
   /** At most twelve, oldest first. The last one is written to. */
   newestSegments: Segment[];
+  /** Of the segment that is written to. */
+  indexes: Indexes;
 }
 
 /** A piece of a log: a file with records from an offset on. */
 export interface Segment {
   baseOffset: bigint;
   bytes: number;
+}
+
+/** Kafka's `OffsetIndex` and `TimeIndex`: an entry for about every 4 KiB of log. */
+export interface Indexes {
+  /** `at`: where the batch that ends with the offset begins in the segment, in bytes. */
+  offsets: Index;
+  /** `at`: the latest timestamp up to the offset, in milliseconds since 1970. */
+  times: Index;
+}
+
+export interface Index {
+  count: number;
+  /** At most five of its entries. */
+  first: [offset: bigint, at: number][];
 }
 
 export interface Topic {

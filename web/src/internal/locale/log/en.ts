@@ -10,4 +10,12 @@ export const logEn = {
     one: 'Compacted last: {count} segment, {before} → {after}. Of each key the last record stays.',
     other: 'Compacted last: {count} segments, {before} → {after}. Of each key the last record stays.',
   },
+  'indexes.title': 'Indexes of the last segment',
+  'indexes.words':
+    'About every 4 kB a batch gets an entry. To find an offset or a time, the broker takes the last entry before it and reads on from there.',
+  'indexes.empty': 'No entries yet: this segment is read from its beginning.',
+  'indexes.entries': { one: '{shown} of {count} entry', other: '{shown} of {count} entries' },
+  'indexes.offset': 'Offset',
+  'indexes.position': 'Its batch is at byte',
+  'indexes.time': 'Timestamp',
 } as const;

@@ -5,6 +5,7 @@ import type { Partition, Segment } from '../../../public/types.js';
 import { number, size } from '../../format.js';
 import { text } from '../../locale.js';
 import { Screen } from '../screen.js';
+import { indexes } from './indexes.js';
 
 const WIDTH = 600;
 const HEIGHT = 14;
@@ -52,6 +53,7 @@ export class SegmentCard extends Screen {
           </p>`
           : nothing
       }
+      ${indexes(partition)}
     </li>`;
   }
 }
