@@ -62,7 +62,7 @@ export const codesZhHans: Record<keyof typeof codesEn, Message> = {
   'invariant.Q5': '成员的 epoch 从不后退，投出的票不会被忘记。',
   'invariant.Q6': '任何成员都不会截断已提交的日志。',
   'invariant.Q7': '新 leader 在自己 epoch 的记录提交之前，不会提交任何内容。',
-  'invariant.Q9': '在相同的偏移量上，所有成员知道的元数据相同。',
+  'invariant.Q9': '在相同的位移上，所有成员知道的元数据相同。',
   'invariant.Q10': 'broker 只依据已提交的元数据行事。',
   'invariant.Q12': '预投票（pre-vote）从不提高 epoch。',
   'invariant.L11': '压实和保留策略最终达到各自的界限。',

@@ -21,10 +21,10 @@ export const transactionsZhHans: Record<keyof typeof transactionsEn, Message> = 
   'transactions.zombie': '后来的生产者已占用这个 id。它下一次发出请求时才会知道。',
   'transactions.log': '{partition} 的末尾',
   'transactions.stable':
-    '最后稳定偏移量（LSO）是 {stable}，高水位是 {end}。以 read_committed 读取的消费者看不到 LSO 及之后的内容。',
+    '最后稳定位移（LSO）是 {stable}，高水位是 {end}。以 read_committed 读取的消费者看不到 LSO 及之后的内容。',
   'transactions.empty': '还没有写入任何内容。开始一个事务，然后发送一条消息。',
   'transactions.table': '谁能读到什么',
-  'transactions.offset': '偏移量',
+  'transactions.offset': '位移',
   'transactions.entry': '日志里的内容',
   'transactions.by': '生产者 id',
   'transactions.epoch': '{producer}，epoch {epoch}',

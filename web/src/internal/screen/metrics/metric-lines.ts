@@ -63,7 +63,7 @@ export class MetricLines extends Part {
       <p class="metric-now">
         <code>${measure.attribute}</code>
         ${most > 0 ? html`<span class="quiet-words">${text('metrics.most', { most: shown(measure, most) })}</span>` : nothing}
-        ${brokers.map((broker, of) => html`<span>${text('metrics.broker', { broker })} <strong>${shown(measure, now[of])}</strong></span>`)}
+        ${brokers.map((broker, of) => html`<span>${text('metrics.broker', { broker })}${text('list.colon')}<strong>${shown(measure, now[of])}</strong></span>`)}
       </p>
       <details>
         <summary>${text('metrics.table', { minutes: MINUTES })}</summary>
