@@ -2,7 +2,7 @@
 
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test } from 'vitest';
 import { BROWSERS } from './drive/browsers.js';
 import { PAGE } from './drive/built.js';
 import { oneTab, type Site } from './drive/site.js';
@@ -59,6 +59,8 @@ describe.each(BROWSERS)('in %s', (_, start) => {
     await tab.look(PRODUCE, 'shared');
     const before = await tab.look<string[]>(ALL_BYTES, 'shared');
     const second = await site.browser.tab();
+    // Left open it would hide the first one, which then looks at nothing.
+    onTestFinished(() => second.driver.close());
     await second.open(`${site.origin}/`);
     await second.has('#life-title', 'open in another tab');
 
@@ -68,6 +70,8 @@ describe.each(BROWSERS)('in %s', (_, start) => {
     expect(await second.look(refusal)).toBe('read-only');
     expect(await second.look(ALL_BYTES, 'shared')).toEqual(before);
 
+    // Firefox calls it an error when a page is left while its screen is on the way.
+    await second.has('.cluster');
     await second.driver.reload();
     await second.click('button', 'Open a copy');
     await second.has('.cluster-state', 'default-copy-');
@@ -75,7 +79,6 @@ describe.each(BROWSERS)('in %s', (_, start) => {
     await second.look(`await ottla.cluster.produce({ topic: 'shared', partition: 0, records: [{ value: 'x' }] })`);
     expect(await tab.look(ALL_BYTES, 'shared')).toEqual(before);
     expect(second.errors).toEqual([]);
-    await second.driver.close();
   });
 
   test('exported, deleted and imported, it is the same byte for byte', async () => {
