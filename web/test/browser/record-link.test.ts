@@ -29,7 +29,10 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
       for (let at = 0; at < 16; at++)
         await cluster.produce({ topic: 'orders', partition: at % 2, records: [{ key: 'k', value: 'order ' + at }] });`);
     await tab.choose('#topic', 'orders');
-    await tab.until('what each replica holds', `return root.querySelectorAll('.last a').length === 24`);
+    await tab.until(
+      'the last records of each replica',
+      `return [...root.querySelectorAll('.last a')].filter(({ dataset }) => dataset.offset >= 4).length === 24`,
+    );
   });
   afterEach(() => expect(tab.errors).toEqual([]));
 
@@ -81,6 +84,25 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
       await tab.has('.absent', WORDS[language].unread);
       expect(await violations(tab)).toEqual([]);
     });
+
+  test('the Tab key stops at the first cell, until the reader has been at another', async () => {
+    const stop = `return root.querySelector('.last a[tabindex="0"]').hash`;
+    const write = async (partition: number) => {
+      await tab.look(
+        `await ottla.cluster.produce({ topic: 'upwards', partition: of, records: [{ value: 'up' }] })`,
+        partition,
+      );
+      await tab.has(`[data-partition="${partition}"] .last a`, 'up');
+    };
+    await tab.look(`await ottla.cluster.createTopic({ name: 'upwards', partitions: 3 })`);
+    await tab.choose('#topic', 'upwards');
+    await write(2);
+    await write(1);
+    expect(await tab.look(stop)).toBe('#live/messages/upwards/1/0');
+    await tab.tabTo('.last a');
+    await write(0);
+    expect(await tab.look(stop)).toBe('#live/messages/upwards/1/0');
+  });
 
   test('a small cell leads there, too, and a record that is gone is said to be', async () => {
     await tab.driver.resize(1280, 900);

@@ -20,27 +20,30 @@ export function neighbour<C extends Cell>(cells: readonly C[], at: C, key: strin
 }
 
 export class CellKeys implements ReactiveController {
+  /** Where the focus was last. It may have gone since. */
+  #visited: HTMLElement | undefined;
+
   constructor(private readonly part: LitElement) {
     part.addController(this);
     part.addEventListener('keydown', this.#onKey);
-    part.addEventListener('focusin', event => this.#stopAt(event.target as HTMLElement));
+    part.addEventListener('focusin', this.#onFocus);
   }
 
-  /** The cell that is the stop may have gone. */
+  /** The stop is where the reader left off, or else the first cell in the page, whichever was drawn first. */
   hostUpdated(): void {
     const links = this.#links();
-    const first = links.find(({ tabIndex }) => tabIndex === 0) ?? links[0];
-    if (first) this.#stopAt(first);
+    const stop = links.find(link => link === this.#visited) ?? links[0];
+    for (const link of links) link.tabIndex = link === stop ? 0 : -1;
   }
 
   #links(): HTMLElement[] {
     return [...this.part.querySelectorAll<HTMLElement>('.last a')];
   }
 
-  #stopAt(link: HTMLElement): void {
-    const links = this.#links();
-    if (links.includes(link)) for (const other of links) other.tabIndex = other === link ? 0 : -1;
-  }
+  readonly #onFocus = ({ target }: FocusEvent) => {
+    this.#visited = this.#links().find(link => link === target) ?? this.#visited;
+    this.hostUpdated();
+  };
 
   readonly #onKey = (event: KeyboardEvent) => {
     if (event.ctrlKey || event.metaKey || event.altKey || event.shiftKey) return;
