@@ -1,6 +1,8 @@
 //! From the sources to `web/dist`.
 
 use std::{
+    fs,
+    hash::{DefaultHasher, Hash, Hasher},
     path::{Path, PathBuf},
     thread,
     time::Instant,
@@ -23,6 +25,8 @@ pub struct Module {
 
 pub const ENGINE: Module = Module { package: "ottla-wasm", folder: "wasm", profile: "page" };
 pub const LAB: Module = Module { package: "ottla-lab", folder: "wasm/lab", profile: "lab" };
+/// The profile of who changes the engine. Its modules are not packed.
+const QUICK: &str = "quick";
 const MODULES: [Module; 2] = [ENGINE, LAB];
 /// What wasm-opt does to a module: of functions that are the same one stays, and those of one generic function stand side by
 /// side, where compression finds that they are alike. All that `-Oz` does would make it a seventh smaller, and a seventh
@@ -36,22 +40,21 @@ const PASSES: [&str; 7] = [
     "--reorder-functions-by-name",
     "--strip-debug",
 ];
+/// What decides how wasm-bindgen and wasm-opt treat a module.
+const RECIPES: [&str; 4] = ["Cargo.lock", "web/package-lock.json", "tests/xtask-page/src/main.rs", file!()];
 
 /// Leaves the page in `web/dist`.
 pub fn build(is_quick: bool) -> Result<(), String> {
     let start = Instant::now();
-    let modules = if is_quick { MODULES.map(|module| Module { profile: "quick", ..module }) } else { MODULES };
+    let modules = if is_quick { MODULES.map(|module| Module { profile: QUICK, ..module }) } else { MODULES };
     node::is_there()?;
     rust::wasm_target()?;
     step(1, "the engine and the Lab for the browser (minutes the first time)");
-    compile(modules)?;
+    side_by_side(modules, Module::compile)?;
     step(2, "npm packages");
     node::packages()?;
     step(3, "the modules' glue for JavaScript, and less of them to load");
-    glue(modules)?;
-    if !is_quick {
-        pack()?;
-    }
+    side_by_side(modules, Module::make_loadable)?;
     step(4, "the page");
     let web = run::root().join("web");
     run::succeeds(node::npm(&["run", "--silent", "build"]).current_dir(&web))
@@ -64,18 +67,50 @@ fn step(number: usize, what: &str) {
     println!("[{number}/{STEPS}] {what}");
 }
 
-/// Side by side: most of the time of each is one thread that optimizes the whole module.
-fn compile(modules: [Module; 2]) -> Result<(), String> {
+/// Most of the time of each is one thread that goes through the whole module.
+fn side_by_side(modules: [Module; 2], work: fn(Module) -> Result<(), String>) -> Result<(), String> {
     thread::scope(|scope| {
-        let [engine, lab] = modules.map(|each| scope.spawn(move || module(each)));
-        [engine, lab].into_iter().try_for_each(|build| build.join().expect("a build ends with a word, not a panic"))
+        let builds = modules.map(|module| scope.spawn(move || work(module)));
+        builds.into_iter().try_for_each(|build| build.join().expect("a build ends with a word, not a panic"))
     })
 }
 
-fn module(Module { package, profile, .. }: Module) -> Result<(), String> {
-    let mut command = run::cargo(&["build", "--package", package, "--profile", profile, "--lib"]);
-    command.args(["--target", rust::WASM_TARGET]);
-    run::succeeds(&mut command).map_err(|why| format!("{package} does not build: {why}"))
+impl Module {
+    fn compile(self) -> Result<(), String> {
+        let mut command = run::cargo(&["build", "--package", self.package, "--profile", self.profile, "--lib"]);
+        command.args(["--target", rust::WASM_TARGET]);
+        run::succeeds(&mut command).map_err(|why| format!("{} does not build: {why}", self.package))
+    }
+
+    fn make_loadable(self) -> Result<(), String> {
+        let name = self.package.replace('-', "_");
+        let compiled = run::target_dir().join(rust::WASM_TARGET).join(self.profile).join(format!("{name}.wasm"));
+        let sources = RECIPES.iter().map(|path| run::root().join(path)).chain([compiled.clone()]);
+        unless_made(&glue_folder().join(format!("{name}.stamp")), sources, || {
+            glue(&compiled)?;
+            if self.profile == QUICK { Ok(()) } else { pack(&glue_folder().join(format!("{name}_bg.wasm"))) }
+        })
+    }
+}
+
+/// Makes something, unless the file `stamp` says that it was made of the same sources.
+fn unless_made(
+    stamp: &Path,
+    sources: impl IntoIterator<Item = PathBuf>,
+    make: impl FnOnce() -> Result<(), String>,
+) -> Result<(), String> {
+    let mut hasher = DefaultHasher::new();
+    for source in sources {
+        fs::read(&source).map_err(|why| format!("{}: {why}", source.display()))?.hash(&mut hasher);
+    }
+    let wanted = hasher.finish().to_string();
+    if fs::read_to_string(stamp).is_ok_and(|made| made == wanted) {
+        return Ok(());
+    }
+    // What is broken off halfway is made of nothing.
+    let _ = fs::remove_file(stamp);
+    make()?;
+    fs::write(stamp, wanted).map_err(|why| format!("{}: {why}", stamp.display()))
 }
 
 /// What wasm-bindgen makes lies among the page's sources, where its bundler finds it.
@@ -83,24 +118,16 @@ fn glue_folder() -> PathBuf {
     run::root().join("web").join("src").join("internal").join("wasm")
 }
 
-fn glue(modules: [Module; 2]) -> Result<(), String> {
+fn glue(module: &Path) -> Result<(), String> {
     let mut command = run::cargo(&["run", "--quiet", "--package", "xtask-page", "--"]);
-    command.arg(glue_folder());
-    for Module { package, profile, .. } in modules {
-        let file = format!("{}.wasm", package.replace('-', "_"));
-        command.arg(run::target_dir().join(rust::WASM_TARGET).join(profile).join(file));
-    }
+    command.arg(glue_folder()).arg(module);
     run::succeeds(&mut command).map_err(|why| format!("the glue cannot be made: {why}"))
 }
 
-fn pack() -> Result<(), String> {
-    for Module { package, .. } in MODULES {
-        let module = glue_folder().join(format!("{}_bg.wasm", package.replace('-', "_")));
-        let mut command = node::script("binaryen/bin/wasm-opt");
-        command.args(PASSES).arg(&module).arg("--output").arg(&module);
-        run::succeeds(&mut command).map_err(|why| format!("wasm-opt does not pack {package}: {why}"))?;
-    }
-    Ok(())
+fn pack(module: &Path) -> Result<(), String> {
+    let mut command = node::script("binaryen/bin/wasm-opt");
+    command.args(PASSES).arg(module).arg("--output").arg(module);
+    run::succeeds(&mut command).map_err(|why| format!("wasm-opt does not pack {}: {why}", module.display()))
 }
 
 /// How large the modules are as a visitor's browser loads them, before compression.
@@ -120,4 +147,29 @@ fn files(dir: &Path) -> Vec<(String, u64)> {
         }
     }
     found
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn what_is_there_is_made_again_of_other_sources_and_after_a_failure() {
+        let dir = tempfile::tempdir().unwrap();
+        let (stamp, source) = (dir.path().join("stamp"), dir.path().join("source"));
+        let is_made = |text: &str, end: Result<(), String>| {
+            fs::write(&source, text).unwrap();
+            let mut is_made = false;
+            let told = unless_made(&stamp, [source.clone()], || {
+                is_made = true;
+                end.clone()
+            });
+            assert_eq!(told, end);
+            is_made
+        };
+        assert!(is_made("one", Ok(())));
+        assert!(!is_made("one", Ok(())));
+        assert!(is_made("two", Err("halfway".to_owned())));
+        assert!(is_made("one", Ok(())));
+    }
 }
