@@ -68,6 +68,9 @@ impl Apache {
         }
         let mut command = Command::new("sh");
         command.args(["-c", KEEPER, "keeper"]).arg(&dir).arg(server.get_program()).args(server.get_args());
+        // Whoever ends our group of processes leaves it the time to clear up.
+        #[cfg(unix)]
+        std::os::unix::process::CommandExt::process_group(&mut command, 0);
         let mut keeper =
             command.stdin(Stdio::piped()).stdout(Stdio::null()).stderr(Stdio::piped()).spawn().expect("sh starts");
         let stderr = keeper.stderr.take().expect("its words are piped");

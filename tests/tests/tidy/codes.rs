@@ -1,6 +1,6 @@
 //! Codes (`R10`, `B18`, `I3`, `W05`) are defined in `core/invariants.md` and nowhere else; what is ticked there has a test.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use crate::{
     finding::{Finding, expect_lines, expect_none},
@@ -79,14 +79,11 @@ fn is_test(source: &Source) -> bool {
     (is_place && !is_host) || is_module || is_inside
 }
 
-fn check_ticks<'a>(codes: &Codes, tests: impl Iterator<Item = &'a Source> + Clone) -> Vec<Finding> {
+fn check_ticks<'a>(codes: &Codes, tests: impl Iterator<Item = &'a Source>) -> Vec<Finding> {
     // An old bug that is put back is in a file of its name: worlds find it.
-    let is_mutant = |test: &Source, code: &str| {
-        test.path.strip_prefix("tests/mutants/").is_some_and(|name| name.split('.').next() == Some(code))
-    };
-    let names = |test: &Source, code: &str| used(test).any(|(_, word)| word == code);
-    let is_tested = |code: &str| tests.clone().any(|test| is_mutant(test, code) || names(test, code));
-    let untested = codes.iter().filter(|(code, (_, is_ticked))| *is_ticked && !is_tested(code));
+    let mutant = |test: &'a Source| test.path.strip_prefix("tests/mutants/")?.split('.').next();
+    let tested: BTreeSet<&str> = tests.flat_map(|test| used(test).map(|(_, code)| code).chain(mutant(test))).collect();
+    let untested = codes.iter().filter(|(code, (_, is_ticked))| *is_ticked && !tested.contains(code.as_str()));
     let what = |code: &str| {
         format!(
             "`{code}` is ticked and no test names it: name it in the comment of the test that checks it, or put the bug back"
