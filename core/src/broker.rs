@@ -1,4 +1,4 @@
-//! The request path of the note's third drawing: acceptor, processors, request queue, handlers, log, purgatory,
+//! The request path of a Kafka broker: acceptor, processors, request queue, handlers, log, purgatory,
 //! response queues. One file per Kafka API in `api/`, one per kind of wait in `wait/`.
 //!
 //! ```text

@@ -1,5 +1,5 @@
-//! Expressions that stand for topics, by which consumers subscribe. They are RE2's, as Kafka's coordinators read them
-//! (KIP-848), and take time in proportion to the name.
+//! Expressions that stand for names: topics that consumers subscribe to (KIP-848), transactional ids that are looked for
+//! (KIP-1152). They are RE2's, as Kafka's coordinators read them, and take time in proportion to the name.
 //!
 //! Differs from RE2: `\Q…\E`, `\C` and classes of Unicode (`\pL`) are not known.
 
@@ -33,8 +33,8 @@ impl Pattern {
     }
 
     /// Whether it stands for the whole name.
-    pub fn matches(&self, topic: &str) -> bool {
-        self.0.1.is_match(topic)
+    pub fn matches(&self, name: &str) -> bool {
+        self.0.1.is_match(name)
     }
 }
 

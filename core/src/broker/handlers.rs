@@ -1,4 +1,4 @@
-//! Handlers: the note's IO threads, as slots. One is taken from the moment a request is dequeued until its append is
+//! Handlers: Kafka's IO threads, as slots. One is taken from the moment a request is dequeued until its append is
 //! applied and its commit is issued; there are `num.io.threads` of them.
 //!
 //! Differs from Kafka: waiting for storage is a row of `wait/`, so it holds no slot.

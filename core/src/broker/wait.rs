@@ -1,4 +1,4 @@
-//! Requests that cannot be answered yet: the pull queue of the note's third drawing, one file per kind of wait.
+//! Requests that cannot be answered yet: Kafka's purgatory, one file per kind of wait.
 //!
 //! A parked request is a row with a reason and a deadline. What may make its condition true hands over the partitions it
 //! touched; what it was waiting for decides the answer, once.

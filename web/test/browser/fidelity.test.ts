@@ -8,6 +8,23 @@ import { cutOff } from './drive/legible.js';
 import { eachTab } from './drive/site.js';
 import type { Tab } from './drive/tab.js';
 
+const WORDS = {
+  en: {
+    differs: 'differs',
+    planned: 'a later stage',
+    absent: 'Not answered',
+    asked: 'ask Apache Kafka the same',
+    sentence: 'no tiered storage',
+  },
+  'zh-Hans': {
+    differs: '有差异',
+    planned: '后续阶段',
+    absent: '不响应',
+    asked: '向 Apache Kafka 提出同样的请求',
+    sentence: '没有分层存储',
+  },
+};
+
 describe.each(BROWSERS)('in %s', (_, startBrowser) => {
   let tab: Tab;
 
@@ -20,11 +37,12 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
 
   const names = () => tab.look<string[]>(`return [...root.querySelectorAll('[data-api]')].map(e => e.dataset.api)`);
 
-  for (const [language, width, words] of [
-    ['en', 1280, { differs: 'differs', absent: 'Not answered', asked: 'ask Apache Kafka the same' }],
-    ['zh-Hans', 360, { differs: '有差异', absent: '不响应', asked: '向 Apache Kafka 提出同样的请求' }],
+  for (const [language, width] of [
+    ['en', 1280],
+    ['zh-Hans', 360],
   ] as const)
     test(`an API is found with what differs, and who asked: ${language}, ${width} px`, async () => {
+      const words = WORDS[language];
       await tab.choose('#language', language);
       await tab.driver.resize(width, 900);
       await tab.show('fidelity', 'keyboard');
@@ -45,9 +63,15 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
       expect(await violations(tab)).toEqual([]);
       await tab.screenshot(`fidelity-found-${language}-${width}`);
 
+      await tab.fill('#fidelity-words', words.sentence);
+      await tab.has('[data-api=ListOffsets]');
+      expect(await names()).toEqual(['ListOffsets']);
+
       await tab.fill('#fidelity-words', '');
+      await tab.choose('#fidelity-state', 'planned');
+      await tab.has('[data-api=ShareFetch]', words.planned);
       await tab.choose('#fidelity-state', 'absent');
-      await tab.has('[data-api=ShareFetch]', words.absent);
+      await tab.has('[data-api=PushTelemetry]', words.absent);
       expect(await names()).not.toContain('Produce');
     });
 });

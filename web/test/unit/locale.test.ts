@@ -10,6 +10,8 @@ import { labZhHans } from '../../src/internal/locale/lab/zh-Hans.js';
 import { zhHans } from '../../src/internal/locale/zh-Hans.js';
 import { KINDS } from '../../src/internal/lab/kinds.js';
 import { configsEn } from '../../src/internal/locale/configs/en.js';
+import sourcesZhHans from '../../src/internal/locale/fidelity/sources.zh-Hans.json';
+import { FACTS } from '../../src/internal/screen/fidelity/facts.js';
 import {
   addWords,
   preferredLanguage,
@@ -89,6 +91,15 @@ describe.each(CATALOGUES)('the words of %s', (_, english, chinese) => {
     const isUsed = (key: string) => used.includes(`'${key}'`) || families.some(family => key.startsWith(family));
     const unused = Object.keys(english).filter(key => !LOOKED_UP.test(key) && !isUsed(key));
     expect(unused).toEqual([]);
+  });
+
+  test('have one Chinese word for each of Kafka’s', () => {
+    // In brackets the English word is taught.
+    const said = Object.values(chinese)
+      .flatMap(forms)
+      .map(words => words.replace(/\{\w+\}|（[a-z ]+）/g, ''));
+    const other = /(?<![\w.-])(leader|follower|controller|epoch)(?![\w.-])|偏移量|协调器|跟随者/i;
+    expect(said.filter(words => other.test(words))).toEqual([]);
   });
 
   test('are never empty, and never left in English', () => {
@@ -213,6 +224,18 @@ describe('what the core says', () => {
     expect(rows.filter(name => textIfKnown(`config.${name}`) === undefined)).toEqual([]);
     const sentences = Object.keys(configsEn).filter(key => key.startsWith('config.'));
     expect(sentences.filter(key => !rows.includes(key.slice('config.'.length)))).toEqual([]);
+  });
+
+  test('every sentence on how it differs from Kafka is translated, with the same names and codes', () => {
+    const { apis, others } = FACTS.en;
+    const said = [
+      ...apis.flatMap(({ behaviour, differs }) => [...behaviour, ...differs]),
+      ...others.flatMap(({ about, differs }) => [about, differs]),
+    ];
+    expect(Object.keys(sourcesZhHans).sort()).toEqual([...new Set(said)].sort());
+    const named = (sentence: string) => sentence.match(/`[^`]+`|[A-Z]+(_[A-Z]+)+|-?\d+/g)?.sort();
+    for (const [english, chinese] of Object.entries(sourcesZhHans))
+      expect(named(chinese), english).toEqual(named(english));
   });
 
   test('every reason has words', () => {

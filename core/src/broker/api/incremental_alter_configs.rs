@@ -1,7 +1,7 @@
 //! IncrementalAlterConfigs (key 44, versions 0–1)
 //!
 //! Behaviour
-//! - Sets, unsets, appends to and subtracts from the configs of topics and of this broker (KIP-339). All edits of one
+//! - Sets, unsets, appends to and subtracts from the configs of topics and of brokers (KIP-339). All edits of one
 //!   resource are made or none; a resource that is named twice is refused.
 //! - The answer waits until storage has the change.
 //! - With `validate_only` everything is checked and nothing done.
@@ -10,7 +10,7 @@
 //! - 1 flexible
 //!
 //! Differs from Kafka
-//! - The defaults of all brokers (the broker's empty name) cannot be set: there is one broker.
+//! - A broker on its own takes no defaults for all brokers (the broker's empty name).
 //! - A config of a broker that is not known is refused; Kafka keeps whatever a broker is told.
 //! - An operation that does not exist is INVALID_REQUEST; there Kafka is at a loss (UNKNOWN_SERVER_ERROR).
 

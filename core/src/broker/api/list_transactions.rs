@@ -7,8 +7,7 @@
 //! - 1 how long they have been running (KIP-994) · 2 a pattern for ids (KIP-1152)
 //!
 //! Differs from Kafka
-//! - There are no regular expressions: a pattern is one whole id, or begins or ends with `.*`; any other is
-//!   INVALID_REGULAR_EXPRESSION.
+//! - A few expressions that RE2 knows are INVALID_REGULAR_EXPRESSION (`core/src/pattern.rs`).
 
 use kafka_wire::{ListTransactionsRequest, ListTransactionsResponse, list_transactions_response::TransactionState};
 use kafka_wire_core::StrBytes;
@@ -18,6 +17,7 @@ use crate::{
     broker::transactions::Transactions,
     coordinator::transaction::{Status, Transaction},
     error::ErrorCode,
+    pattern::Pattern,
     turn::Turn,
 };
 
@@ -29,27 +29,24 @@ impl Transactions {
         request: &ListTransactionsRequest,
     ) -> Handled {
         let mut response = ListTransactionsResponse::default();
-        let states = &request.state_filters;
-        response.unknown_state_filters = states.iter().filter(|state| !Status::is_known(state)).cloned().collect();
         let pattern = request.transactional_id_pattern.as_deref().filter(|pattern| !pattern.is_empty());
-        let pattern = match pattern.map(Pattern::read).transpose() {
-            Ok(pattern) => pattern,
-            Err(error) => {
-                response.error_code = ask.refuse(turn, error);
-                return ask.reply(&response);
-            }
+        let Ok(pattern) = pattern.map(Pattern::new).transpose() else {
+            response.error_code = ask.refuse(turn, ErrorCode::InvalidRegularExpression);
+            return ask.reply(&response);
         };
         if !self.is_loaded() {
             response.error_code = ask.refuse(turn, ErrorCode::CoordinatorLoadInProgress);
             return ask.reply(&response);
         }
+        let states = &request.state_filters;
+        response.unknown_state_filters = states.iter().filter(|state| !Status::is_known(state)).cloned().collect();
         let is_told = |id: &str, found: &Transaction| {
             let producers = &request.producer_id_filters;
             (states.is_empty() || states.iter().any(|state| **state == *found.status.name()))
                 && (producers.is_empty() || producers.contains(&found.producer_id))
                 && (request.duration_filter < 0
                     || found.started.0 >= 0 && turn.now.wall.0 - found.started.0 > request.duration_filter)
-                && pattern.is_none_or(|pattern| pattern.fits(id))
+                && pattern.as_ref().is_none_or(|pattern| pattern.matches(id))
         };
         for (id, found) in self.coordinators().flat_map(|(_, coordinator)| coordinator.committed().iter()) {
             if is_told(id, found) {
@@ -60,32 +57,5 @@ impl Transactions {
             }
         }
         ask.reply(&response)
-    }
-}
-
-/// An id, or a part of it.
-#[derive(Clone, Copy, Debug)]
-struct Pattern<'a> {
-    text: &'a str,
-    is_open: (bool, bool),
-}
-
-impl<'a> Pattern<'a> {
-    fn read(pattern: &'a str) -> Result<Self, ErrorCode> {
-        let (text, opens) = pattern.strip_prefix(".*").map_or((pattern, false), |text| (text, true));
-        let (text, ends) = text.strip_suffix(".*").map_or((text, false), |text| (text, true));
-        match text.contains(['\\', '.', '*', '+', '?', '(', ')', '[', ']', '{', '}', '|', '^', '$']) {
-            true => Err(ErrorCode::InvalidRegularExpression),
-            false => Ok(Self { text, is_open: (opens, ends) }),
-        }
-    }
-
-    fn fits(self, id: &str) -> bool {
-        match self.is_open {
-            (false, false) => id == self.text,
-            (false, true) => id.starts_with(self.text),
-            (true, false) => id.ends_with(self.text),
-            (true, true) => id.contains(self.text),
-        }
     }
 }

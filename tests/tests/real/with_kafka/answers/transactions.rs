@@ -203,17 +203,21 @@ fn transactions_are_described() {
             })
         };
         both.ask_settled("one that is there", 0, describing, settle);
+        let listing = |side: &Side, pattern: Option<&str>| {
+            with(|request: &mut ListTransactionsRequest| {
+                request.producer_id_filters = vec![ids[side.name]];
+                request.state_filters = vec![text("Empty"), text("Dead"), text("Unheard")];
+                request.transactional_id_pattern = pattern.map(text);
+            })
+        };
+        let anybody = |told: &mut ListTransactionsResponse| {
+            told.transaction_states.iter_mut().for_each(|state| state.producer_id = 0);
+        };
         for version in Api::ListTransactions.served() {
-            let listing = |side: &Side| {
-                with(|request: &mut ListTransactionsRequest| {
-                    request.producer_id_filters = vec![ids[side.name]];
-                    request.state_filters = vec![text("Empty"), text("Dead"), text("Unheard")];
-                })
-            };
-            let anybody = |told: &mut ListTransactionsResponse| {
-                told.transaction_states.iter_mut().for_each(|state| state.producer_id = 0);
-            };
-            both.ask_settled("of one producer", version, listing, anybody);
+            both.ask_settled("of one producer", version, |side| listing(side, None), anybody);
+        }
+        for pattern in ["", "told", "tol", "t[aeiou]+ld|other", "(?i)TO.*", "("] {
+            both.ask_settled(&format!("like {pattern:?}"), 2, |side| listing(side, Some(pattern)), anybody);
         }
     });
 }

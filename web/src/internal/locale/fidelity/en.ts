@@ -1,4 +1,4 @@
-/** What the sources say of each API is English in every language, as the sources are. */
+/** What the sources say of each API is not here: `sources.zh-Hans.json` has it by its English sentences. */
 export const fidelityEn = {
   'fidelity.filter': 'Look for words',
   'fidelity.state': 'APIs',
@@ -6,9 +6,11 @@ export const fidelityEn = {
   'fidelity.found': { one: 'One entry', other: '{count} entries' },
   'fidelity.same': 'same',
   'fidelity.differs': 'differs',
+  'fidelity.planned': 'planned',
   'fidelity.absent': 'absent',
   'fidelity.same.words': 'No difference is known that a client or another broker can see.',
   'fidelity.differs.words': 'Other versions are answered than by Apache Kafka.',
+  'fidelity.planned.words': 'For a later stage. Until then whoever asks for it loses the connection.',
   'fidelity.absent.words': 'Not answered: whoever asks for it loses the connection.',
   'fidelity.apis': 'APIs of Kafka’s protocol',
   'fidelity.apis.about':

@@ -83,8 +83,8 @@ export const labZhHans: Record<keyof typeof labEn, Message> = {
   'kind.log': '日志',
   'kind.storage': '存储',
   'kind.catalog': '主题',
-  'kind.quorum': '仲裁与 controller',
-  'kind.replication': 'Leader 与副本',
+  'kind.quorum': '仲裁与控制器',
+  'kind.replication': '领导者与副本',
   'kind.session': '生产者与会话',
   'kind.life': '启动与停止',
 

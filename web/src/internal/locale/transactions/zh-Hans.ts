@@ -27,7 +27,7 @@ export const transactionsZhHans: Record<keyof typeof transactionsEn, Message> = 
   'transactions.offset': '位移',
   'transactions.entry': '日志里的内容',
   'transactions.by': '生产者 id',
-  'transactions.epoch': '{producer}，epoch {epoch}',
+  'transactions.epoch': '{producer}，纪元 {epoch}',
   'transactions.marker.commit': 'COMMIT 标记',
   'transactions.marker.abort': 'ABORT 标记',
   'transactions.fate.plain': '不属于事务',

@@ -39,6 +39,6 @@ export const whyZhHans: Record<keyof typeof whyEn, Message> = {
   'cause.request-flush': 'Produce 要等消息存好才应答。包含这些消息的那次提交还没有完成。',
   'cause.request-high-watermark': 'acks=all 的 Produce 要等所有同步副本都有这些消息，也就是高水位越过它们，才会应答。',
   'cause.request-members': '消费者组正在重新组成：要等所有成员到齐、组长分配好分区，才一起应答。',
-  'cause.request-transaction': '这是事务在该分区的第一批消息：正在向事务协调器确认事务是否还在进行。',
+  'cause.request-transaction': '这是事务在该分区的第一批消息：正在向事务协调者确认事务是否还在进行。',
   'cause.request-metadata-commit': '控制器要等变更提交才应答：元数据仲裁的多数投票者必须都有它。',
 };

@@ -1,4 +1,4 @@
-/** The cluster as the note draws it: brokers side by side, what each keeps of the topic under it, and ways to break them. */
+/** The cluster as a drawing: brokers side by side, what each keeps of the topic under it, and ways to break them. */
 
 import { html, nothing } from 'lit';
 import type { RunningCluster } from '../../cluster.js';

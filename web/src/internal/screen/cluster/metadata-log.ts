@@ -1,4 +1,4 @@
-/** The metadata log where the note of old has ZooKeeper: who votes and leads, how far each is, and what was decided. */
+/** The metadata log, which took ZooKeeper's place: who votes and leads, how far each is, and what was decided. */
 
 import { html, nothing, type TemplateResult } from 'lit';
 import { number } from '../../format.js';

@@ -1,5 +1,7 @@
 /** How true the cluster is to Apache Kafka. `table.json` is made from the sources by a test of the tree, which finds a stale one. */
 
+import type { Language } from '../../locale.js';
+import zhHans from '../../locale/fidelity/sources.zh-Hans.json';
 import table from './table.json';
 
 /** From the lowest to the highest. */
@@ -30,13 +32,32 @@ export interface Difference {
   differs: string;
 }
 
-export const { apis, others, programs }: { apis: Api[]; others: Difference[]; programs: Test[] } = table;
+interface Facts {
+  apis: Api[];
+  others: Difference[];
+  programs: Test[];
+}
 
-export const STATES = ['same', 'differs', 'absent'] as const;
+/** Tests keep their names, by which they are run. */
+function translated({ apis, others, programs }: Facts, sentences: Record<string, string>): Facts {
+  const say = (sentence: string) => sentences[sentence] ?? sentence;
+  return {
+    apis: apis.map(api => ({ ...api, behaviour: api.behaviour.map(say), differs: api.differs.map(say) })),
+    others: others.map(({ file, about, differs }) => ({ file, about: say(about), differs: say(differs) })),
+    programs,
+  };
+}
+
+export const FACTS: Record<Language, Facts> = { en: table, 'zh-Hans': translated(table, zhHans) };
+
+/** The APIs of what the README has as "not there yet": share groups, streams groups, authentication. */
+const PLANNED = /Share|Streams|Sasl|Scram/;
+
+export const STATES = ['same', 'differs', 'planned', 'absent'] as const;
 export type State = (typeof STATES)[number];
 
-export function stateOf({ kafka, served, differs }: Api): State {
-  if (!served) return 'absent';
+export function stateOf({ name, kafka, served, differs }: Api): State {
+  if (!served) return PLANNED.test(name) ? 'planned' : 'absent';
   return differs.length > 0 || served.join() !== kafka.join() ? 'differs' : 'same';
 }
 

@@ -2,9 +2,9 @@
 
 import { html, nothing } from 'lit';
 import type { Changing } from '../../changing.js';
-import { text } from '../../locale.js';
+import { language, text } from '../../locale.js';
 import { Part } from '../part.js';
-import { apis, others, programs, says, STATES, stateOf, type Api, type State, type Test } from './facts.js';
+import { FACTS, says, STATES, stateOf, type Api, type State, type Test } from './facts.js';
 
 export class FidelityTable extends Part {
   #words = '';
@@ -15,13 +15,14 @@ export class FidelityTable extends Part {
   }
 
   override render() {
+    const { apis, others, programs } = FACTS[language()];
     const isShown = (row: object) => says(row, this.#words);
     const found = apis.filter(api => (!this.#state || stateOf(api) === this.#state) && isShown(api));
     // They have no state of their own: whoever looks for one looks at the APIs.
     const [differences, tests] = this.#state ? [[], []] : [others.filter(isShown), programs.filter(isShown)];
     const count = found.length + differences.length + tests.length;
     return html`
-      ${this.#filter()}
+      ${this.#filter(apis)}
       <p role="status" id="fidelity-found">${text('fidelity.found', { count })}</p>
       ${
         found.length > 0
@@ -36,7 +37,7 @@ export class FidelityTable extends Part {
         differences.length > 0
           ? html`<section class="card" aria-labelledby="fidelity-others">
               <h3 id="fidelity-others">${text('fidelity.others')}</h3>
-              <ul class="fidelity" lang="en">
+              <ul class="fidelity">
                 ${differences.map(
                   ({ file, about, differs }) =>
                     html`<li class="fidelity-row"><div>${prose(about)} <code class="quiet-words">${file}</code></div><p>${prose(differs)}</p></li>`,
@@ -57,7 +58,7 @@ export class FidelityTable extends Part {
     `;
   }
 
-  #filter() {
+  #filter(apis: Api[]) {
     const say = (event: Event) => {
       this.#words = (event.target as HTMLInputElement).value.trim();
       this.requestUpdate();
@@ -110,7 +111,7 @@ function more(title: string, of: string, what: unknown) {
 }
 
 function points(all: string[]) {
-  return html`<ul class="points" lang="en">${all.map(point => html`<li>${prose(point)}</li>`)}</ul>`;
+  return html`<ul class="points">${all.map(point => html`<li>${prose(point)}</li>`)}</ul>`;
 }
 
 function testList(tests: Test[]) {

@@ -1,4 +1,4 @@
-/** The way of a record through the page's own producer, as the note draws it, with every batch that is not acknowledged. */
+/** The way of a record through the page's own producer, with every batch that is not acknowledged. */
 
 import { html, nothing } from 'lit';
 import type { EndedBatch, PipelineBatch } from '../../../public/types.js';
