@@ -5,6 +5,7 @@ mod host;
 mod mutants;
 mod play;
 mod run;
+mod stamp;
 mod tools;
 mod verify;
 

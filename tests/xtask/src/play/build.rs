@@ -1,8 +1,6 @@
 //! From the sources to `web/dist`.
 
 use std::{
-    fs,
-    hash::{DefaultHasher, Hash, Hasher},
     path::{Path, PathBuf},
     thread,
     time::Instant,
@@ -10,6 +8,7 @@ use std::{
 
 use crate::{
     run,
+    stamp::unless_made,
     tools::{node, rust},
 };
 
@@ -93,26 +92,6 @@ impl Module {
     }
 }
 
-/// Makes something, unless the file `stamp` says that it was made of the same sources.
-fn unless_made(
-    stamp: &Path,
-    sources: impl IntoIterator<Item = PathBuf>,
-    make: impl FnOnce() -> Result<(), String>,
-) -> Result<(), String> {
-    let mut hasher = DefaultHasher::new();
-    for source in sources {
-        fs::read(&source).map_err(|why| format!("{}: {why}", source.display()))?.hash(&mut hasher);
-    }
-    let wanted = hasher.finish().to_string();
-    if fs::read_to_string(stamp).is_ok_and(|made| made == wanted) {
-        return Ok(());
-    }
-    // What is broken off halfway is made of nothing.
-    let _ = fs::remove_file(stamp);
-    make()?;
-    fs::write(stamp, wanted).map_err(|why| format!("{}: {why}", stamp.display()))
-}
-
 /// What wasm-bindgen makes lies among the page's sources, where its bundler finds it.
 fn glue_folder() -> PathBuf {
     run::root().join("web").join("src").join("internal").join("wasm")
@@ -147,29 +126,4 @@ fn files(dir: &Path) -> Vec<(String, u64)> {
         }
     }
     found
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn what_is_there_is_made_again_of_other_sources_and_after_a_failure() {
-        let dir = tempfile::tempdir().unwrap();
-        let (stamp, source) = (dir.path().join("stamp"), dir.path().join("source"));
-        let is_made = |text: &str, end: Result<(), String>| {
-            fs::write(&source, text).unwrap();
-            let mut is_made = false;
-            let told = unless_made(&stamp, [source.clone()], || {
-                is_made = true;
-                end.clone()
-            });
-            assert_eq!(told, end);
-            is_made
-        };
-        assert!(is_made("one", Ok(())));
-        assert!(!is_made("one", Ok(())));
-        assert!(is_made("two", Err("halfway".to_owned())));
-        assert!(is_made("one", Ok(())));
-    }
 }

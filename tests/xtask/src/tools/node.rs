@@ -1,9 +1,9 @@
 //! Node, and the npm packages of `web`.
 
-use std::{fs, process::Command};
+use std::process::Command;
 
 use super::path;
-use crate::run;
+use crate::{run, stamp::unless_made};
 
 /// The oldest Node that the page's bundler runs on.
 const OLDEST: (u32, u32) = (20, 19);
@@ -37,16 +37,11 @@ pub fn script(path: &str) -> Command {
 /// Installed anew whenever the lock is another than the one they were installed from. No package's script runs.
 pub fn packages() -> Result<(), String> {
     let web = run::root().join("web");
-    let installed_from = web.join("node_modules").join(".ottla-package-lock.json");
-    let lock = web.join("package-lock.json");
-    let wanted = fs::read(&lock).map_err(|why| format!("{}: {why}", lock.display()))?;
-    if fs::read(&installed_from).is_ok_and(|installed| installed == wanted) {
-        return Ok(());
-    }
-    println!("getting the npm packages");
-    run::succeeds(&mut npm(&["ci", "--ignore-scripts", "--no-audit", "--no-fund", "--loglevel", "error"]))
-        .map_err(|why| format!("npm does not install the packages of web: {why}"))?;
-    fs::write(&installed_from, wanted).map_err(|why| format!("{}: {why}", installed_from.display()))
+    unless_made(&web.join("node_modules").join(".ottla.stamp"), [web.join("package-lock.json")], || {
+        println!("getting the npm packages");
+        run::succeeds(&mut npm(&["ci", "--ignore-scripts", "--no-audit", "--no-fund", "--loglevel", "error"]))
+            .map_err(|why| format!("npm does not install the packages of web: {why}"))
+    })
 }
 
 fn major_and_minor(version: &str) -> Option<(u32, u32)> {
