@@ -204,7 +204,7 @@ impl Hot {
         before - self.cost
     }
 
-    /// As `drop_below`, and of the run that begins before `start` the batches that end there too: storage has others by now.
+    /// As `drop_below`, and of the run that begins before `start` the batches that end there too.
     pub fn forget_below(&mut self, start: Offset) -> u64 {
         let freed = self.drop_below(start);
         let Some(run) = self.runs.front_mut() else { return freed };

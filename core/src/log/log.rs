@@ -413,10 +413,12 @@ impl Log {
         self.hot.has_run(run)
     }
 
-    /// Gives a run's memory back, if it is committed. False if it has to stay.
+    /// Gives a run's memory back, as far as it is committed: that of a log that is written without a pause never is as a
+    /// whole. False if some of it has to stay.
     pub(crate) fn evict(&mut self, dir: &mut LogDir, run: u64) -> bool {
         let freed = self.hot.evict(run, self.committed_end);
-        dir.free_hot(freed.unwrap_or(0));
+        let is_first = self.hot.first_run() == Some(run);
+        dir.free_hot(if is_first { self.hot.forget_below(self.committed_end) } else { freed.unwrap_or(0) });
         freed.is_some()
     }
 
