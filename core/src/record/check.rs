@@ -73,7 +73,7 @@ fn walk(header: &BatchHeader, records: &[u8], limits: &BatchLimits) -> Result<Ch
         max_timestamp_offset_delta: 0,
         keyless: None,
     };
-    let mut reader = Reader::new(records, 0);
+    let mut reader = Reader::new(records);
     for index in 0..header.record_count {
         let (head, has_key) = walk_record(&mut reader).ok_or(BatchError::Record(index))?;
         if head.offset_delta != index {
@@ -93,21 +93,21 @@ fn walk(header: &BatchHeader, records: &[u8], limits: &BatchLimits) -> Result<Ch
             checked.keyless.get_or_insert(index);
         }
     }
-    match reader.is_at_end() {
+    match reader.rest().is_empty() {
         true => Ok(checked),
         false => Err(BatchError::Count),
     }
 }
 
 /// Goes past one record. Says whether it has a key.
-fn walk_record(reader: &mut Reader<'_>) -> Option<(RecordHead, bool)> {
-    let head = RecordHead::read(reader)?;
+fn walk_record(records: &mut Reader<'_>) -> Option<(RecordHead, bool)> {
+    let (head, mut reader) = RecordHead::read(records)?;
     let has_key = reader.take_nullable()?.is_some();
     reader.take_nullable()?;
-    let headers = reader.take_varint().filter(|&count| count >= 0)?;
+    let headers = reader.take_len()??;
     for _ in 0..headers {
         reader.take_nullable()??;
         reader.take_nullable()?;
     }
-    (reader.at() == head.end).then_some((head, has_key))
+    reader.rest().is_empty().then_some((head, has_key))
 }

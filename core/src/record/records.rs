@@ -50,18 +50,18 @@ impl Records {
         }
     }
 
-    fn read(&self, reader: &mut Reader<'_>) -> Option<Record> {
-        let head = RecordHead::read(reader)?;
-        let slice = |range| self.bytes.slice(range);
+    fn read(&self, records: &mut Reader<'_>) -> Option<Record> {
+        let (head, mut reader) = RecordHead::read(records)?;
+        let slice = |field| self.bytes.slice_ref(field);
         let key = reader.take_nullable()?.map(slice);
         let value = reader.take_nullable()?.map(slice);
-        let count = reader.take_varint().filter(|&count| count >= 0)?;
+        let count = reader.take_len()??;
         let mut headers = Vec::new();
         for _ in 0..count {
             let key = slice(reader.take_nullable()??);
             headers.push(Header { key, value: reader.take_nullable()?.map(slice) });
         }
-        (reader.at() == head.end).then(|| Record {
+        reader.rest().is_empty().then(|| Record {
             offset: self.base_offset.saturating_add(i64::from(head.offset_delta)),
             timestamp: self
                 .append_time
@@ -82,9 +82,9 @@ impl Iterator for Records {
             self.at = self.bytes.len();
             return is_left_over.then_some(Err(BatchError::Count));
         }
-        let mut reader = Reader::new(&self.bytes, self.at);
+        let mut reader = Reader::new(&self.bytes[self.at..]);
         let record = self.read(&mut reader);
-        (self.at, self.read) = (reader.at(), self.read + 1);
+        (self.at, self.read) = (self.bytes.len() - reader.rest().len(), self.read + 1);
         if record.is_none() {
             (self.at, self.count) = (self.bytes.len(), 0);
         }
@@ -92,21 +92,19 @@ impl Iterator for Records {
     }
 }
 
-/// What stands in front of a record's key.
+/// What stands between a record's length and its key.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct RecordHead {
-    /// Where the record's own length says that it ends.
-    pub end: usize,
     pub timestamp_delta: i64,
     pub offset_delta: i32,
 }
 
 impl RecordHead {
-    #[inline]
-    pub fn read(reader: &mut Reader<'_>) -> Option<Self> {
-        let len = usize::try_from(reader.take_varint()?).ok()?;
-        let end = reader.at().checked_add(len)?;
+    /// Takes one whole record, and gives what is left of it behind its head.
+    #[inline(always)]
+    pub fn read<'a>(records: &mut Reader<'a>) -> Option<(Self, Reader<'a>)> {
+        let mut reader = Reader::new(records.take_nullable()??);
         reader.take_byte()?;
-        Some(Self { end, timestamp_delta: reader.take_varlong()?, offset_delta: reader.take_varint()? })
+        Some((Self { timestamp_delta: reader.take_varlong()?, offset_delta: reader.take_varint()? }, reader))
     }
 }

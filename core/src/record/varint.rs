@@ -1,29 +1,24 @@
 //! Zigzag numbers of variable length, as records carry them (`ByteUtils.readVarint`, `readVarlong`).
 
-/// A place in bytes that are read from the front. Every `take_*` gives `None` at a malformed end and never goes back.
+/// Bytes that are read from the front. Every `take_*` gives `None` at a malformed end and never goes back.
+///
+/// A broker reads six numbers of every record. They are inlined by force: as calls, its walk takes twice as long.
 #[derive(Clone, Copy, Debug)]
 pub struct Reader<'a> {
     rest: &'a [u8],
-    /// Of all bytes.
-    len: usize,
 }
 
 impl<'a> Reader<'a> {
-    /// Begins at `at`, which is at most the end.
-    pub fn new(bytes: &'a [u8], at: usize) -> Self {
-        Self { rest: &bytes[at..], len: bytes.len() }
+    pub fn new(bytes: &'a [u8]) -> Self {
+        Self { rest: bytes }
     }
 
-    /// Bytes read so far, counted from the start of all bytes.
-    pub fn at(&self) -> usize {
-        self.len - self.rest.len()
+    /// What is not read yet.
+    pub fn rest(&self) -> &'a [u8] {
+        self.rest
     }
 
-    pub fn is_at_end(&self) -> bool {
-        self.rest.is_empty()
-    }
-
-    #[inline]
+    #[inline(always)]
     pub fn take_byte(&mut self) -> Option<u8> {
         let (&byte, rest) = self.rest.split_first()?;
         self.rest = rest;
@@ -31,66 +26,52 @@ impl<'a> Reader<'a> {
     }
 
     /// A number of at most ten bytes.
-    #[inline]
+    #[inline(always)]
     pub fn take_varlong(&mut self) -> Option<i64> {
-        self.take_short().map(i64::from).or_else(|| self.take_long())
-    }
-
-    /// A number of one byte or two, as nearly all in a record are; nothing is taken if it is longer or torn.
-    #[inline]
-    fn take_short(&mut self) -> Option<i32> {
-        let (bits, rest) = match self.rest {
-            [byte @ ..0x80, rest @ ..] => (u32::from(*byte), rest),
-            [low, byte @ ..0x80, rest @ ..] => (u32::from(low & 0x7f) | u32::from(*byte) << 7, rest),
-            _ => return None,
-        };
-        self.rest = rest;
-        Some((bits >> 1) as i32 ^ -((bits & 1) as i32))
-    }
-
-    fn take_long(&mut self) -> Option<i64> {
-        let mut bits = 0_u64;
-        for shift in (0..64).step_by(7) {
-            let byte = self.take_byte()?;
-            if shift == 63 && byte > 1 {
-                return None;
-            }
-            bits |= u64::from(byte & 0x7f) << shift;
-            if byte & 0x80 == 0 {
-                return Some((bits >> 1) as i64 ^ -((bits & 1) as i64));
-            }
-        }
-        None
+        self.take_bits::<64>().map(signed)
     }
 
     /// A number of at most five bytes.
-    #[inline]
+    #[inline(always)]
     pub fn take_varint(&mut self) -> Option<i32> {
-        self.take_short().or_else(|| self.take_long_varint())
+        Some(signed(self.take_bits::<32>()?) as i32)
     }
 
-    fn take_long_varint(&mut self) -> Option<i32> {
-        let start = self.at();
-        let number = i32::try_from(self.take_long()?).ok()?;
-        (self.at() - start <= 5).then_some(number)
+    /// A count or a length; a negative one is a null.
+    #[inline(always)]
+    pub fn take_len(&mut self) -> Option<Option<usize>> {
+        let bits = self.take_bits::<32>()?;
+        Some((bits & 1 == 0).then_some((bits >> 1) as usize))
     }
 
-    /// Where the next `len` bytes lie.
-    #[inline]
-    pub fn take_range(&mut self, len: usize) -> Option<std::ops::Range<usize>> {
-        let start = self.at();
-        self.rest = self.rest.get(len..)?;
-        Some(start..self.at())
+    /// At most `WIDTH` bits, seven of each byte.
+    #[inline(always)]
+    fn take_bits<const WIDTH: u32>(&mut self) -> Option<u64> {
+        let (mut bits, mut shift) = (0, 0);
+        while shift + 7 < WIDTH {
+            let byte = self.take_byte()?;
+            bits |= u64::from(byte & 0x7f) << shift;
+            if byte < 0x80 {
+                return Some(bits);
+            }
+            shift += 7;
+        }
+        let last = self.take_byte()?;
+        (last >> (WIDTH - shift) == 0).then_some(bits | u64::from(last) << shift)
     }
 
-    /// A length and as many bytes; a negative length is a null.
-    #[inline]
-    pub fn take_nullable(&mut self) -> Option<Option<std::ops::Range<usize>>> {
-        match self.take_varint()? {
-            len if len < 0 => Some(None),
-            len => self.take_range(len as usize).map(Some),
+    /// A length and as many bytes, or a null.
+    #[inline(always)]
+    pub fn take_nullable(&mut self) -> Option<Option<&'a [u8]>> {
+        match self.take_len()? {
+            Some(len) => self.rest.split_off(..len).map(Some),
+            None => Some(None),
         }
     }
+}
+
+fn signed(bits: u64) -> i64 {
+    (bits >> 1) as i64 ^ -((bits & 1) as i64)
 }
 
 /// Adds a number to `bytes`.
@@ -121,17 +102,19 @@ mod tests {
             let mut bytes = Vec::new();
             put(&mut bytes, number);
             assert_eq!(bytes.len(), size(number), "{number}");
-            assert_eq!(Reader::new(&bytes, 0).take_varlong(), Some(number));
-            let short = Reader::new(&bytes, 0).take_varint();
+            assert_eq!(Reader::new(&bytes).take_varlong(), Some(number));
+            let short = Reader::new(&bytes).take_varint();
             assert_eq!(short, i32::try_from(number).ok());
         }
     }
 
     #[test]
     fn endless_and_torn_numbers_are_none() {
-        assert_eq!(Reader::new(&[0xff; 20], 0).take_varlong(), None);
-        assert_eq!(Reader::new(&[0x80, 0x80], 0).take_varint(), None);
-        assert_eq!(Reader::new(&[0x80, 0x80, 0x80, 0x80, 0x80, 0], 0).take_varint(), None);
-        assert_eq!(Reader::new(&[4, 1], 0).take_nullable(), None);
+        assert_eq!(Reader::new(&[0xff; 20]).take_varlong(), None);
+        assert_eq!(Reader::new(&[0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 2]).take_varlong(), None);
+        assert_eq!(Reader::new(&[0x80, 0x80, 0x80, 0x80, 0x10]).take_len(), None);
+        assert_eq!(Reader::new(&[0x80, 0x80]).take_varint(), None);
+        assert_eq!(Reader::new(&[0x80, 0x80, 0x80, 0x80, 0x80, 0]).take_varint(), None);
+        assert_eq!(Reader::new(&[4, 1]).take_nullable(), None);
     }
 }
