@@ -173,8 +173,7 @@ where
     let mut commits = FuturesOrdered::new();
     let mut reads = FuturesUnordered::new();
     let mut lists = FuturesUnordered::new();
-    let mut sleep = pin!(None);
-    let mut sleeps_until = None;
+    let mut timer = Timer { sleep: pin!(None), until: None };
     loop {
         let mut is_over = poll_fn(|context| {
             loop {
@@ -189,15 +188,9 @@ where
                 if turns.inbox.is_none() && commits.is_empty() && reads.is_empty() && lists.is_empty() {
                     return Poll::Ready(true);
                 }
-                let deadline = turns.deadline;
-                if deadline != sleeps_until || (deadline.is_some() && sleep.is_none()) {
-                    sleep.set(deadline.map(|at| clock.sleep_until(at)));
-                    sleeps_until = deadline;
-                }
-                if sleep.as_mut().as_pin_mut().is_none_or(|sleep| sleep.poll(context).is_pending()) {
+                if timer.poll(context, turns.deadline, |at| clock.sleep_until(at)).is_pending() {
                     return Poll::Pending;
                 }
-                sleep.set(None);
                 turns.may_tick = true;
             }
         })
@@ -219,6 +212,34 @@ where
         if is_over {
             return turns.machine;
         }
+    }
+}
+
+/// The one timer of a loop.
+struct Timer<'a, Sleep> {
+    sleep: Pin<&'a mut Option<Sleep>>,
+    until: Option<Instant>,
+}
+
+impl<Sleep: Future<Output = ()>> Timer<'_, Sleep> {
+    /// Ready at `deadline` or before. One that moved away keeps its timer: to wake once for nothing costs less than a timer for
+    /// each request.
+    fn poll(
+        &mut self,
+        context: &mut Context<'_>,
+        deadline: Option<Instant>,
+        sleep_until: impl FnOnce(Instant) -> Sleep,
+    ) -> Poll<()> {
+        if let Some(deadline) = deadline.filter(|deadline| self.until.is_none_or(|until| *deadline < until)) {
+            self.sleep.set(Some(sleep_until(deadline)));
+            self.until = Some(deadline);
+        }
+        if self.sleep.as_mut().as_pin_mut().is_none_or(|sleep| sleep.poll(context).is_pending()) {
+            return Poll::Pending;
+        }
+        self.sleep.set(None);
+        self.until = None;
+        Poll::Ready(())
     }
 }
 

@@ -1,6 +1,6 @@
 use std::{
     cell::{Cell, RefCell},
-    future::{pending, ready},
+    future::ready,
     task::Waker,
 };
 
@@ -16,6 +16,8 @@ use crate::{
 struct Notes {
     heard: Vec<String>,
     deadline: Option<Instant>,
+    /// Those that bytes give it, one after the other.
+    deadlines: Vec<Instant>,
     /// A tick leaves the deadline where it is, as no machine should.
     never_later: bool,
 }
@@ -30,7 +32,12 @@ impl Machine for Notes {
                 effects.extend(asked);
                 "call".into()
             }
-            Input::Bytes { bytes, .. } => format!("bytes {}", bytes.len()),
+            Input::Bytes { bytes, .. } => {
+                if !self.deadlines.is_empty() {
+                    self.deadline = Some(self.deadlines.remove(0));
+                }
+                format!("bytes {}", bytes.len())
+            }
             Input::Tick => {
                 self.deadline = self.deadline.filter(|_| self.never_later);
                 format!("tick at {}", now.monotonic.0)
@@ -93,6 +100,8 @@ fn missing() -> StorageError {
 struct Outside {
     done: RefCell<Vec<String>>,
     time: Cell<u64>,
+    /// Timers before this moment have rung.
+    rung: Cell<u64>,
     slept_until: RefCell<Vec<u64>>,
 }
 
@@ -129,7 +138,7 @@ impl Clock for &Outside {
     }
     fn sleep_until(&self, at: Instant) -> impl Future<Output = ()> {
         self.slept_until.borrow_mut().push(at.0);
-        pending()
+        poll_fn(move |_| if self.rung.get() > at.0 { Poll::Ready(()) } else { Poll::Pending })
     }
 }
 
@@ -237,6 +246,25 @@ fn a_due_tick_comes_before_a_full_inbox_and_not_before_its_time() {
     assert_eq!(machine.heard[..3], ["bytes 1", "tick at 10", "bytes 2"]);
     assert_eq!(machine.heard.len(), 52);
     assert_eq!(*outside.slept_until.borrow(), [10], "one deadline is one timer");
+}
+
+#[test]
+fn only_an_earlier_deadline_takes_another_timer_at_once() {
+    let (gate, outside) = (Gate::default(), Outside::default());
+    let machine = Notes { deadlines: [20, 10, 30, 40].map(Instant).into(), ..Notes::default() };
+    let machine = drive(machine, &gate, &outside, |mut sender, go_on| {
+        for _ in 0..4 {
+            bytes(&mut sender, 1);
+            go_on();
+        }
+        for time in [11, 41] {
+            outside.time.set(time);
+            outside.rung.set(time);
+            go_on();
+        }
+    });
+    assert_eq!(*outside.slept_until.borrow(), [20, 10, 40]);
+    assert_eq!(machine.heard[4..], ["tick at 41"]);
 }
 
 #[test]

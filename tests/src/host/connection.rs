@@ -28,8 +28,8 @@ use super::{
     read_buffer::ReadBuffer,
 };
 
-/// Slices handed to one vectored write.
-const SLICES_MAX: usize = 64;
+/// Slices handed to one vectored write. A batch is two, so a megabyte of a Java producer's batches goes out at once.
+const SLICES_MAX: usize = 160;
 /// How long a connection that the machine closed may take for its last bytes.
 const LAST_BYTES: Duration = Duration::from_secs(5);
 /// How long its peer may take to close its own side, so that it reads those bytes before it hears of the end.
