@@ -114,6 +114,31 @@ impl Ghost {
         Ok(())
     }
 
+    /// R3: whoever else holds the first batch that a follower takes over has the same one in front of it. Since that is asked at
+    /// every append, they agree on all before it.
+    pub fn check_joint<'a>(
+        &self,
+        server: &Server,
+        id: TopicPartition,
+        from: Offset,
+        replicas: impl Iterator<Item = &'a Self>,
+    ) -> Checked {
+        let (Some(own), Some(first)) = (self.before(from), appended_at(server, id, from)) else { return Ok(()) };
+        let holders = replicas.filter(|replica| replica.at(from) == Some(&first));
+        match holders.filter_map(|holder| holder.before(from)).find(|theirs| *theirs != own) {
+            None => Ok(()),
+            Some(theirs) => {
+                Err(("R3", format!("{id:?}: {} has {first:?} behind {own:?}, another behind {theirs:?}", server.id)))
+            }
+        }
+    }
+
+    /// The batch that ends at `offset`, where the log still has it as it was appended.
+    fn before(&self, offset: Offset) -> Option<&Kept> {
+        let is_as_appended = offset > self.start && !self.is_compacted && !self.is_damaged;
+        self.batches.get(self.number_of(offset).checked_sub(1)?).filter(|kept| is_as_appended && kept.end() == offset)
+    }
+
     fn push(&mut self, id: TopicPartition, log_start: Offset, kept: Kept) -> Checked {
         // Coordinators send no sequences, or 0 with each offset of a transaction: what they append is of no producer's count,
         // unless it ends his epoch.

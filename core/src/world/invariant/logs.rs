@@ -1,7 +1,7 @@
 //! What happens to a partition's log, held against the ghost of it.
 
 use super::{
-    Invariants,
+    Checked, Invariants,
     exchange::KeptBatch,
     files,
     ghost::{log_in, log_of},
@@ -68,8 +68,7 @@ impl Invariants {
                 self.expect(now, result);
             }
             Event::BatchesReplicated { topic, partition, from, to, .. } => {
-                let id = TopicPartition { topic, partition };
-                let result = self.ghost(index, id).on_replicated(server, id, from, to);
+                let result = self.on_replicated(server, TopicPartition { topic, partition }, from, to);
                 self.expect(now, result);
             }
             Event::IsrExpanded { topic, partition, replica } => {
@@ -81,6 +80,14 @@ impl Invariants {
             }
             _ => {}
         }
+    }
+
+    fn on_replicated(&mut self, server: &Server, id: TopicPartition, from: Offset, to: Offset) -> Checked {
+        let index = index_of(server);
+        if let Some(follower) = self.ghosts.get(&(index, id)).filter(|_| !self.replication.may_have_lost()) {
+            follower.check_joint(server, id, from, (0..self.servers).filter_map(|of| self.ghosts.get(&(of, id))))?;
+        }
+        self.ghost(index, id).on_replicated(server, id, from, to)
     }
 
     pub(super) fn on_compacted(&mut self, now: Instant, server: &Server, id: TopicPartition) {

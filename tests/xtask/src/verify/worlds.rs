@@ -8,6 +8,9 @@ use crate::run;
 /// Seeds: each takes a core less than a second.
 const PLAIN: u64 = 60;
 const FULL: u64 = 2_000;
+/// What a seed by itself never draws. Their first seeds are tests of `cargo test`; so many others run with `--full`.
+const SCENARIOS: [&str; 5] = ["quorum", "replication", "groups", "transactions", "compaction"];
+const OF_EACH_SCENARIO: u64 = 200;
 /// Where there is no commit to go by.
 const START: u64 = 1_000;
 
@@ -15,15 +18,23 @@ const START: u64 = 1_000;
 pub fn of_this_commit(effort: Effort) -> Vec<Command> {
     let commit = run::output(&mut run::command("git", &["rev-parse", "HEAD"]));
     let start = commit.as_deref().and_then(start_of).unwrap_or(START);
-    let seeds = if effort == Effort::Full { FULL } else { PLAIN };
-    let (build, mut sim) = program("ottla-sim", effort);
-    sim.args(["--start", &start.to_string(), "--seeds", &seeds.to_string()]);
-    vec![build, sim]
+    let (build, sim) = program("ottla-sim", effort);
+    let sweep = |seeds: u64, of: &[&str]| {
+        let mut sweep = run::command(&sim, of);
+        sweep.args(["--start", &start.to_string(), "--seeds", &seeds.to_string()]);
+        sweep
+    };
+    if effort != Effort::Full {
+        return vec![build, sweep(PLAIN, &[])];
+    }
+    let scenarios = SCENARIOS.map(|name| sweep(OF_EACH_SCENARIO, &["--scenario", name]));
+    [build, sweep(FULL, &[])].into_iter().chain(scenarios).collect()
 }
 
 /// Writes down what worlds come to natively, for the tests that run the same ones as wasm.
 pub fn digests(effort: Effort) -> Vec<Command> {
-    let (build, mut worlds) = program("ottla-worlds", effort);
+    let (build, worlds) = program("ottla-worlds", effort);
+    let mut worlds = run::command(worlds, &[]);
     worlds.args(["--seeds", if effort == Effort::Full { "200" } else { "10" }, "--out"]).arg(digests_file());
     vec![build, worlds]
 }
@@ -34,12 +45,12 @@ pub fn digests_file() -> PathBuf {
 
 /// What builds it, and the program. A release build takes minutes, which only thousands of seeds win back; and `cargo run` would
 /// build the core anew, for want of the features that tests' packages add.
-fn program(name: &str, effort: Effort) -> (Command, Command) {
+fn program(name: &str, effort: Effort) -> (Command, PathBuf) {
     let (build, folder) = match effort {
         Effort::Full => (run::cargo(&["build", "--release", "--package", "ottla-tests", "--bin", name]), "release"),
         _ => (run::cargo(&["build", "--test", "sim", "--bin", name]), "debug"),
     };
-    (build, run::command(run::built(folder, name), &[]))
+    (build, run::built(folder, name))
 }
 
 /// Of a commit's first digits: enough for no two to be near each other, few enough to be typed again.
