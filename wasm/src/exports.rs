@@ -118,8 +118,5 @@ pub(crate) fn send(wire: &Wire, bytes: Vec<u8>) {
 }
 
 pub(crate) async fn read(wire: &Rc<Wire>) -> JsValue {
-    match poll_fn(|context| wire.poll_read(context)).await {
-        Some(bytes) => Uint8Array::from(&bytes[..]).into(),
-        None => JsValue::UNDEFINED,
-    }
+    poll_fn(|context| wire.poll_read_array(context)).await.into()
 }

@@ -181,9 +181,8 @@ impl Storage for IdbStorage {
         let inner = Rc::clone(&self.0);
         let (ended, last) = oneshot::channel::<()>();
         let before = inner.last.replace(last.shared());
-        // A task of its own, as for a load. One whose database was closed meanwhile changes nothing.
         let (committed, result) = oneshot::channel();
-        spawn_local(async move {
+        let mut work = Box::pin(async move {
             let _ = before.await;
             if !inner.slowness.get().is_zero() {
                 sleep(inner.slowness.get()).await;
@@ -192,6 +191,11 @@ impl Storage for IdbStorage {
             drop(ended);
             _ = committed.send(result);
         });
+        // Begun here, so that the database works while the answers to the commit before go out. Then a task of its own, as
+        // for a load.
+        if work.as_mut().now_or_never().is_none() {
+            spawn_local(work);
+        }
         async move { result.await.unwrap_or_else(|_| Err(open::gone("the commit was dropped"))) }
     }
 

@@ -10,6 +10,7 @@ use std::{
     task::{Context, Poll, Waker},
 };
 
+use ottla_js::memory;
 use wasm_bindgen::{JsCast, JsValue, prelude::Closure};
 use web_sys::{MessageChannel, MessagePort};
 
@@ -25,8 +26,8 @@ pub struct Slices(Rc<Inner>);
 #[derive(Debug)]
 struct Inner {
     clock: PageClock,
-    /// When the slice began; `None` until there is work.
-    began: Rc<Cell<Option<f64>>>,
+    /// Milliseconds of work since others last had their turn for certain.
+    used: Rc<Cell<f64>>,
     waiting: Rc<RefCell<Vec<Waker>>>,
     sender: MessagePort,
     receiver: MessagePort,
@@ -37,43 +38,55 @@ impl Slices {
     pub fn new(clock: PageClock) -> Result<Self, JsValue> {
         let channel = MessageChannel::new()?;
         let (sender, receiver) = (channel.port1(), channel.port2());
-        let (began, waiting) = (Rc::new(Cell::new(None)), Rc::new(RefCell::new(Vec::<Waker>::new())));
+        let (used, waiting) = (Rc::new(Cell::new(0.0)), Rc::new(RefCell::new(Vec::<Waker>::new())));
         let on_message = Closure::<dyn FnMut()>::new({
-            let (began, waiting) = (Rc::clone(&began), Rc::clone(&waiting));
+            let (used, waiting) = (Rc::clone(&used), Rc::clone(&waiting));
             move || {
-                began.set(None);
+                used.set(0.0);
+                memory::grow_ahead();
                 waiting.take().into_iter().for_each(Waker::wake);
             }
         });
         receiver.set_onmessage(Some(on_message.as_ref().unchecked_ref()));
-        Ok(Self(Rc::new(Inner { clock, began, waiting, sender, receiver, _on_message: on_message })))
+        Ok(Self(Rc::new(Inner { clock, used, waiting, sender, receiver, _on_message: on_message })))
     }
 
     /// `work`, which rests at its next wait once the slice is over.
     pub async fn run<T>(&self, work: impl Future<Output = T>) -> T {
         let mut work = pin!(work);
-        poll_fn(|context| if self.0.is_over(context) { Poll::Pending } else { work.as_mut().poll(context) }).await
+        poll_fn(|context| {
+            if self.0.is_over() {
+                self.0.wake_at_the_next(context);
+                return Poll::Pending;
+            }
+            let began = self.0.clock.millis();
+            let polled = work.as_mut().poll(context);
+            self.0.count(self.0.clock.millis() - began);
+            polled
+        })
+        .await
     }
 }
 
 impl Inner {
-    fn is_over(&self, context: &Context<'_>) -> bool {
-        let now = self.clock.millis();
-        match self.began.get() {
-            // A message comes after everything that is due by now: then the next slice may begin.
-            None => {
-                self.began.set(Some(now));
-                let _ = self.sender.post_message(&JsValue::NULL);
-                false
-            }
-            Some(began) if now - began < SLICE => false,
-            Some(_) => {
-                let mut waiting = self.waiting.borrow_mut();
-                if !waiting.iter().any(|waker| waker.will_wake(context.waker())) {
-                    waiting.push(context.waker().clone());
-                }
-                true
-            }
+    fn is_over(&self) -> bool {
+        self.used.get() >= SLICE
+    }
+
+    /// A coarse clock takes most work for none and some for a whole step: the sum is right.
+    fn count(&self, millis: f64) {
+        self.used.set(self.used.get() + millis);
+        if self.is_over() {
+            // It comes after everything that is due by now: then the next slice may begin. No earlier, since a message costs
+            // as much as a small request.
+            let _ = self.sender.post_message(&JsValue::NULL);
+        }
+    }
+
+    fn wake_at_the_next(&self, context: &Context<'_>) {
+        let mut waiting = self.waiting.borrow_mut();
+        if !waiting.iter().any(|waker| waker.will_wake(context.waker())) {
+            waiting.push(context.waker().clone());
         }
     }
 }

@@ -5,6 +5,7 @@
 pub mod broker;
 pub mod error;
 pub mod event;
+pub mod memory;
 pub mod metadata;
 mod panic;
 pub mod value;

@@ -19,6 +19,7 @@ use ottla_core::{
 };
 use ottla_js::{
     error::Refusal,
+    memory,
     value::{from_js, to_js},
 };
 use serde::{Deserialize, Serialize};
@@ -68,6 +69,7 @@ impl Lab {
         let JsUntil { events, at } = if until.is_undefined() { JsUntil::default() } else { from_js(until)? };
         let until = Until { events, at: at.map(moment) };
         let mut timeline = self.0.borrow_mut();
+        memory::grow_ahead();
         let advanced = timeline.advance(steps as u64, &until);
         Ok(to_js(&JsAdvanced {
             taken: advanced.taken as f64,

@@ -15,6 +15,7 @@ use ottla_core::{
 use ottla_js::{
     broker::{JsQuorum, JsReplica, quorum, replicas},
     error::Refusal,
+    memory,
     metadata::Newest,
     value::to_js,
 };
@@ -202,7 +203,7 @@ impl Broker {
             events: node.trace().next() as f64,
             stored_bytes: self.storage().used() as f64,
             metadata_end: node.cluster().map_or(0, |cluster| cluster.image_end()),
-            wasm_bytes: wasm_bytes(),
+            wasm_bytes: memory::bytes() as f64,
         }
     }
 
@@ -317,11 +318,4 @@ pub fn word(why: StorageErrorKind) -> &'static str {
         Field::Word(word) => word,
         Field::Number(_) | Field::Topic(_) => "",
     }
-}
-
-pub fn wasm_bytes() -> f64 {
-    #[cfg(target_arch = "wasm32")]
-    return core::arch::wasm32::memory_size(0) as f64 * 65_536.0;
-    #[cfg(not(target_arch = "wasm32"))]
-    return 0.0;
 }

@@ -10,7 +10,6 @@ use std::{
     task::{Context, Poll},
 };
 
-use bytes::Bytes;
 use futures::channel::oneshot;
 use js_sys::{Array, ArrayBuffer, Uint8Array};
 use wasm_bindgen::{JsCast, JsValue, prelude::Closure};
@@ -23,8 +22,6 @@ use super::Wire;
 const SENT_MAX: u64 = 2 * 1024 * 1024;
 /// What is read is told in steps.
 const TELL: u64 = 256 * 1024;
-/// Of one message.
-const BYTES_MAX: usize = 1024 * 1024;
 
 /// All of one wasm instance.
 #[derive(Debug, Default)]
@@ -108,23 +105,14 @@ impl Line {
         self.wire.close();
     }
 
-    /// The next bytes to go, gathered. `None`: either end closed.
-    fn poll_send(&self, context: &Context<'_>) -> Poll<Option<Vec<Bytes>>> {
+    /// The next bytes to go. `None`: either end closed.
+    fn poll_send(&self, context: &Context<'_>) -> Poll<Option<Uint8Array>> {
         self.tell_read();
         if self.sent.get() >= SENT_MAX && self.wire.is_open() {
             self.wire.wake_me(context);
             return Poll::Pending;
         }
-        let Poll::Ready(first) = self.wire.poll_read(context) else { return Poll::Pending };
-        let Some(first) = first else { return Poll::Ready(None) };
-        let (mut len, mut parts) = (first.len(), vec![first]);
-        while len < BYTES_MAX
-            && let Poll::Ready(Some(part)) = self.wire.poll_read(context)
-        {
-            len += part.len();
-            parts.push(part);
-        }
-        Poll::Ready(Some(parts))
+        self.wire.poll_read_array(context)
     }
 
     fn tell_read(&self) {
@@ -136,15 +124,8 @@ impl Line {
         }
     }
 
-    fn send(&self, parts: &[Bytes]) {
-        let len: usize = parts.iter().map(Bytes::len).sum();
-        let array = Uint8Array::new_with_length(len as u32);
-        let mut at = 0;
-        for part in parts {
-            array.subarray(at, at + part.len() as u32).copy_from(part);
-            at += part.len() as u32;
-        }
-        self.sent.set(self.sent.get() + len as u64);
+    fn send(&self, array: &Uint8Array) {
+        self.sent.set(self.sent.get() + u64::from(array.length()));
         let buffer = array.buffer();
         let _ = self.port.post_message_with_transferable(&buffer, &Array::of1(&buffer));
     }

@@ -4,11 +4,15 @@ use std::{
     cell::{Cell, RefCell},
     collections::VecDeque,
     rc::Rc,
-    task::{Context, Poll},
+    task::{Context, Poll, ready},
 };
 
 use bytes::Bytes;
 use futures::task::AtomicWaker;
+use js_sys::Uint8Array;
+
+/// With so many bytes, no more parts are added to an array.
+const ARRAY_BYTES: usize = 1024 * 1024;
 
 /// One end. Closed when it is dropped.
 #[derive(Debug)]
@@ -92,6 +96,24 @@ impl Wire {
         }
         self.wake_me(context);
         Poll::Pending
+    }
+
+    /// The same for whoever is outside this instance: as many parts as there are, in one piece.
+    pub fn poll_read_array(&self, context: &Context<'_>) -> Poll<Option<Uint8Array>> {
+        let Some(first) = ready!(self.poll_read(context)) else { return Poll::Ready(None) };
+        let (mut len, mut parts) = (first.len(), vec![first]);
+        while len < ARRAY_BYTES
+            && let Poll::Ready(Some(part)) = self.poll_read(context)
+        {
+            len += part.len();
+            parts.push(part);
+        }
+        let (array, mut at) = (Uint8Array::new_with_length(len as u32), 0);
+        for part in parts {
+            array.subarray(at, at + part.len() as u32).copy_from(&part);
+            at += part.len() as u32;
+        }
+        Poll::Ready(Some(array))
     }
 
     /// Wakes at the next byte, close, or change at the other end.

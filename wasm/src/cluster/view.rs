@@ -6,11 +6,11 @@ use ottla_core::{
     client::reply::{ClusterMetadata, PartitionMetadata},
     ids::{BrokerId, Offset},
 };
-use ottla_js::value::to_js;
+use ottla_js::{memory, value::to_js};
 use serde::Serialize;
 
 use super::{Cluster, Told};
-use crate::broker::{Figures, Indexes, LogStanding, Question, wasm_bytes};
+use crate::broker::{Figures, Indexes, LogStanding, Question};
 
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
@@ -100,7 +100,7 @@ impl Cluster {
                 .unwrap_or_default(),
             hot_bytes: sum(|figures| figures.hot_bytes),
             events: seats.iter().map(|seat| seat.events() as f64).sum(),
-            wasm_bytes: wasm_bytes() + apart.map(|(_, figures)| figures.wasm_bytes).sum::<f64>(),
+            wasm_bytes: memory::bytes() as f64 + apart.map(|(_, figures)| figures.wasm_bytes).sum::<f64>(),
             stored_bytes: sum(|figures| figures.stored_bytes),
             uptime_ms: self.0.home.world.clock.millis() - self.0.began,
         }))

@@ -302,3 +302,13 @@ async fn who_reads_nothing_in_another_worker_holds_up_whoever_writes() {
         settle().await;
     }
 }
+
+#[wasm_bindgen_test]
+async fn parts_that_are_there_leave_the_instance_in_one_piece() {
+    let (near, far) = Wire::pair("page", "broker-1");
+    ["head", " and ", "body"].into_iter().for_each(|part| far.write(Bytes::from(part)));
+    far.close();
+    let read = || poll_fn(|context| near.poll_read_array(context));
+    assert_eq!(read().await.unwrap().to_vec(), b"head and body");
+    assert!(read().await.is_none());
+}

@@ -7,6 +7,7 @@ mod cluster;
 mod digest;
 mod failures;
 mod lock;
+mod slice;
 mod storage;
 
 wasm_bindgen_test::wasm_bindgen_test_configure!(run_in_dedicated_worker);
