@@ -30,13 +30,13 @@ export class BrokerWorkers {
     this.#running.delete(number);
   }
 
-  /** For one cluster. Undefined: there can be none here. `module`: the compiled one of this engine. */
-  async of(options: object, module: unknown): Promise<Launching | undefined> {
-    const spare = Array.from({ length: BROKERS }, () => this.#ask(module));
+  /** For one cluster. Undefined: there can be none here. */
+  async of(options: object): Promise<Launching | undefined> {
+    const spare = Array.from({ length: BROKERS }, () => this.#ask());
     if (!(await spare[0])) return undefined;
     return {
       launch: async (place, port, onProgress) => {
-        const engine = await (spare.shift() ?? this.#ask(module));
+        const engine = await (spare.shift() ?? this.#ask());
         if (!engine) throw { code: 'no-storage', retriable: true, detail: 'no Worker could be started' };
         try {
           await engine.call('openBroker', [options, place, port], { onProgress, transfer: [port] });
@@ -55,11 +55,11 @@ export class BrokerWorkers {
     };
   }
 
-  async #ask(module: unknown): Promise<Engine | undefined> {
+  async #ask(): Promise<Engine | undefined> {
     const number = this.#next++;
     const port = await new Promise<MessagePort | undefined>(resolve => {
       this.#asked.set(number, resolve);
-      this.tell({ launch: number, module });
+      this.tell({ launch: number });
     });
     if (!port) return undefined;
     const engine = new Engine(port, () => this.tell({ terminate: number }));

@@ -13,8 +13,7 @@ export class RawConnection implements Connection {
   }
 
   send(bytes: Uint8Array): void {
-    // Lost where the engine has ended, as on any connection.
-    this.#engine.call('send', [this.#number, bytes]).catch(() => {});
+    this.#engine.write(this.#number, bytes);
   }
 
   close(): void {

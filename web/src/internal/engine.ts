@@ -35,6 +35,7 @@ export class Engine {
   readonly #waiting = new Map<number, Waiting>();
   /** The Workers that it asked for, by its numbers for them. */
   readonly #launched = new Map<number, Engine>();
+  #compiled: unknown;
   #next = 1;
   #end!: (ended: Ended) => void;
   #hasEnded = false;
@@ -83,23 +84,31 @@ export class Engine {
     return engine;
   }
 
-  static async here(): Promise<Engine> {
-    const { port1, port2 } = new MessageChannel();
-    const { serve } = await import('./serve.js');
-    serve(port2);
-    port2.start();
-    port1.start();
-    return new Engine(port1, () => port1.postMessage({ kill: true } satisfies ToEngine));
-  }
-
   /** Gives it a module, of live clusters or of labs. One that cannot have it ends. */
   async load(module: 'live' | 'lab', wasm: unknown): Promise<void> {
     try {
       await this.call('load', [module, wasm]);
+      if (module !== 'live' || this.url === undefined) return;
+      this.#compiled = wasm instanceof WebAssembly.Module ? wasm : await this.call('compiled', []);
     } catch (error) {
       this.end({ reason: 'stopped' });
       throw error;
     }
+  }
+
+  /**
+   * Its module of live clusters, which another Worker need not fetch and compile again. Only one in a Worker gives it:
+   * Firefox lets no module through a MessagePort.
+   */
+  get compiled(): unknown {
+    return this.#compiled;
+  }
+
+  /** To one of its connections. Lost where the engine has ended, as on any connection. */
+  write(connection: number, bytes: Uint8Array): void {
+    // A view would be cloned with all that lies around it.
+    const own = new Uint8Array(bytes);
+    if (!this.#hasEnded) this.#send({ send: connection, bytes: own }, [own.buffer]);
   }
 
   call(call: CallName, args: unknown[], { transfer, signal, onProgress }: Listening = {}): Promise<unknown> {
@@ -126,10 +135,9 @@ export class Engine {
     this.#end(ended);
   }
 
-  async #launch(number: number, module: unknown): Promise<void> {
+  async #launch(number: number): Promise<void> {
     const engine = this.url === undefined ? undefined : await Engine.inWorker(this.url, 'ottla broker');
-    // Here, since Firefox lets no module through a MessagePort.
-    const isLoaded = await engine?.load('live', module).then(
+    const isLoaded = await engine?.load('live', this.#compiled).then(
       () => true,
       () => false,
     );
@@ -154,7 +162,7 @@ export class Engine {
   #take(message: FromEngine): void {
     if ('hello' in message) return;
     if ('launch' in message) {
-      void this.#launch(message.launch, message.module);
+      void this.#launch(message.launch);
       return;
     }
     if ('terminate' in message) {

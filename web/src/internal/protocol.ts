@@ -8,6 +8,7 @@ import type { Ended } from '../public/types.js';
 
 export const CALLS = [
   'load',
+  'compiled',
   'start',
   'import',
   'createTopic',
@@ -31,7 +32,6 @@ export const CALLS = [
   'trouble',
   'trace',
   'connect',
-  'send',
   'read',
   'closeConnection',
   'openClient',
@@ -69,6 +69,8 @@ export type ToEngine =
   | { id: number; call: CallName; args: unknown[] }
   | { cancel: number }
   | { kill: true }
+  /** Bytes for the connection of that number. As on any connection, nobody says that they came. */
+  | { send: number; bytes: Uint8Array }
   /** Calls come over that port, too, for the module that is loaded. */
   | { serve: MessagePort }
   /** The Worker that was asked for, and how to call it. No port: there is none, or it has ended. */
@@ -88,8 +90,8 @@ export type FromEngine =
   | { id: number; value: unknown }
   | { id: number; refused: Refused }
   | { id: number; done: number; total: number }
-  /** Start another Worker, known by that number from now on, and load the compiled module there. */
-  | { launch: number; module: unknown }
+  /** Start another Worker, known by that number from now on, with the same module. */
+  | { launch: number }
   | { terminate: number }
   | { ended: Ended };
 
@@ -113,7 +115,8 @@ export function toEngine(message: unknown): ToEngine | undefined {
   if (!isObject(message)) return undefined;
   if (message['kill'] === true) return { kill: true };
   if (typeof message['cancel'] === 'number') return { cancel: message['cancel'] };
-  const { id, call, args, serve, launched, port } = message;
+  const { id, call, args, send, bytes, serve, launched, port } = message;
+  if (typeof send === 'number' && bytes instanceof Uint8Array) return { send, bytes };
   if (isPort(serve)) return { serve };
   if (typeof launched === 'number') return { launched, ...(isPort(port) ? { port } : {}) };
   const known = CALLS.find(name => name === call);
@@ -124,8 +127,8 @@ export function toEngine(message: unknown): ToEngine | undefined {
 export function fromEngine(message: unknown): FromEngine | undefined {
   if (!isObject(message)) return undefined;
   if (message['hello'] === true) return { hello: true };
-  const { id, done, total, refused, ended, launch, module, terminate } = message;
-  if (typeof launch === 'number') return { launch, module };
+  const { id, done, total, refused, ended, launch, terminate } = message;
+  if (typeof launch === 'number') return { launch };
   if (typeof terminate === 'number') return { terminate };
   if (isObject(ended) && isReason(ended['reason'])) {
     const words = ended['message'];

@@ -16,6 +16,7 @@ export function serve(port: Port, native?: Native): void {
     const message = toEngine(data);
     if (!message) return;
     if ('kill' in message) serving.kill();
+    else if ('send' in message) serving.send(message.send, message.bytes);
     else if ('cancel' in message) serving.cancel(message.cancel);
     else if ('launched' in message) serving.workers.launched(message.launched, message.port);
     else if ('serve' in message) {
@@ -30,11 +31,11 @@ export function serve(port: Port, native?: Native): void {
 type OwnCallName =
   | Extract<CallName, `${string}Client`>
   | 'load'
+  | 'compiled'
   | 'start'
   | 'import'
   | 'openBroker'
   | 'askBroker'
-  | 'send'
   | 'read'
   | 'closeConnection';
 
@@ -72,6 +73,10 @@ class Serving {
     this.#cancelling.get(id)?.abort();
   }
 
+  send(connection: number, bytes: Uint8Array): void {
+    this.#connections.get(connection)?.send(bytes);
+  }
+
   kill(): void {
     this.#cluster?.kill();
     this.#cluster = undefined;
@@ -85,6 +90,8 @@ class Serving {
       case 'load':
         await this.#load(args[0], args[1]);
         return undefined;
+      case 'compiled':
+        return loaded(this.native).compiledModule();
       case 'start':
         return this.#start(args[0], progress);
       case 'import': {
@@ -101,10 +108,10 @@ class Serving {
         return undefined;
       case 'askBroker':
         return dated(await loaded(this.#broker).ask(args[0]));
-      case 'send':
       case 'read':
+        return this.#connections.get(args[0] as number)?.read();
       case 'closeConnection':
-        return this.#onConnection(call, args);
+        return this.#close(args[0] as number);
       case 'openClient':
         return this.#clients.open(this.#running(), args);
       case 'askClient':
@@ -173,7 +180,7 @@ class Serving {
     if (this.#cluster) throw { code: 'in-use', retriable: false, detail: 'this engine runs a cluster' };
     const native = loaded(this.native);
     const wanted = options as { workers?: unknown };
-    const workers = wanted.workers === 'each' ? await this.workers.of(wanted, native.compiledModule()) : undefined;
+    const workers = wanted.workers === 'each' ? await this.workers.of(wanted) : undefined;
     try {
       this.#cluster = await native.startCluster(workers ? wanted : { ...wanted, workers: 'one' }, {
         onRecovery,
@@ -193,16 +200,9 @@ class Serving {
     return number;
   }
 
-  async #onConnection(call: 'send' | 'read' | 'closeConnection', [number, bytes]: unknown[]): Promise<unknown> {
-    const connection = this.#connections.get(number as number);
-    if (!connection) return undefined;
-    if (call === 'read') return connection.read();
-    if (call === 'send' && bytes instanceof Uint8Array) connection.send(bytes);
-    if (call === 'closeConnection') {
-      connection.close();
-      this.#connections.delete(number as number);
-    }
-    return undefined;
+  #close(connection: number): void {
+    this.#connections.get(connection)?.close();
+    this.#connections.delete(connection);
   }
 
   #signal(id: number): AbortSignal {

@@ -2,11 +2,28 @@
 
 import type { ClusterOptions } from '../public/types.js';
 import { Engine } from './engine.js';
+import type { ToEngine } from './protocol.js';
 import workerUrl from './worker.ts?worker&url';
+
+/** The package's own module of live clusters, compiled: whoever starts a cluster for each test waits for that once. */
+let compiled: unknown;
 
 /** An engine that has its module: of live clusters, or of labs. In this thread where no Worker can be had. */
 export async function startEngine(module: 'live' | 'lab', wasm?: ClusterOptions['wasm']): Promise<Engine> {
-  const engine = (await Engine.inWorker(workerUrl, 'ottla')) ?? (await Engine.here());
-  await engine.load(module, wasm instanceof URL ? wasm.href : wasm);
+  const worker = await Engine.inWorker(workerUrl, 'ottla');
+  const engine = worker ?? (await here());
+  if (worker && module === 'live' && wasm === undefined) {
+    await engine.load(module, compiled);
+    compiled = engine.compiled;
+  } else await engine.load(module, wasm instanceof URL ? wasm.href : wasm);
   return engine;
+}
+
+async function here(): Promise<Engine> {
+  const { port1, port2 } = new MessageChannel();
+  const { serve } = await import('./serve.js');
+  serve(port2);
+  port2.start();
+  port1.start();
+  return new Engine(port1, () => port1.postMessage({ kill: true } satisfies ToEngine));
 }

@@ -139,14 +139,15 @@ test('the page', async () => {
 
   for (const [name, source, brokers] of [
     ['compiled before', 'bench.module', 1],
-    ['fetched and compiled', 'undefined', 1],
-    ['three brokers', 'undefined', 3],
+    ['fetched and compiled', 'address', 1],
+    ['three brokers', 'address', 3],
   ] as const) {
     const took: { fresh: number; existing: number }[] = [];
     for (let round = 0; round < 2 * ROUNDS; round++)
       took.push(
         await tab.look(
-          `bench.module ??= await WebAssembly.compileStreaming(fetch('assets/' + of));
+          `const address = new URL('assets/' + of, location);
+           bench.module ??= await WebAssembly.compileStreaming(fetch(address));
            return bench.firstRecord(bench.Cluster, ${brokers}, ${source});`,
           moduleFile('wasm'),
         ),

@@ -98,12 +98,12 @@ export async function plainRate({ bytes, transactions }: Rate): Promise<Rate> {
 export async function firstRecord(
   start: typeof Cluster,
   brokers: 1 | 3,
-  wasm: WebAssembly.Module | undefined,
+  wasm: WebAssembly.Module | URL,
 ): Promise<{ fresh: number; existing: number }> {
   await start.delete('first');
   const millis = async (isFresh: boolean) => {
     const begun = performance.now();
-    const cluster = await start.start({ name: 'first', brokers, ...(wasm ? { wasm } : {}) });
+    const cluster = await start.start({ name: 'first', brokers, wasm });
     if (isFresh) await cluster.createTopic({ name: 't' });
     await cluster.produce({ topic: 't', partition: 0, records: [{ value: 'first' }] });
     const took = performance.now() - begun;

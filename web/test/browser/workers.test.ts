@@ -55,6 +55,21 @@ describe.each(BROWSERS)('in %s', (browserName, startBrowser) => {
     expect(found).toEqual({ workers: 'each', states: [true, true, true], refused: {}, missing: [], unclean: [] });
   });
 
+  test('another cluster begins with the module that the first one compiled', async () => {
+    const given = await tab.look<boolean[]>(`${PRELUDE}
+      const given = [];
+      const { postMessage } = Worker.prototype;
+      Worker.prototype.postMessage = function (message, transfer) {
+        if (message.call === 'load') given.push(message.args[1] instanceof WebAssembly.Module);
+        postMessage.call(this, message, transfer);
+      };
+      await first.stop();
+      await (await Cluster.start({ name: 'another' })).stop();
+      await Cluster.delete('another');
+      return given;`);
+    expect(given).toEqual([true, true, true, true]);
+  });
+
   test('links are cut and mended, and a disk is slow, by what the page shows', async () => {
     await tab.look(`await ottla.cluster.createTopic({ name: 'links' })`);
     await tab.show('cluster');

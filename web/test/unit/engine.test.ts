@@ -3,7 +3,7 @@
 import { expect, test } from 'vitest';
 import { BrokerWorkers } from '../../src/internal/broker-workers.js';
 import { Engine } from '../../src/internal/engine.js';
-import { fromEngine, type FromEngine, type Port, type ToEngine } from '../../src/internal/protocol.js';
+import { fromEngine, toEngine, type FromEngine, type Port, type ToEngine } from '../../src/internal/protocol.js';
 
 /** A port whose other end is the test. */
 function port() {
@@ -20,7 +20,7 @@ function port() {
 test('an engine beside its page is told that there is no Worker for it', async () => {
   const { near, sent, say } = port();
   new Engine(near, () => {});
-  say({ launch: 7, module: undefined });
+  say({ launch: 7 });
   await expect.poll(() => sent).toEqual([{ launched: 7 }]);
 });
 
@@ -28,7 +28,7 @@ test('a cluster without Workers runs where it is', async () => {
   const workers = new BrokerWorkers(message => {
     if ('launch' in message) queueMicrotask(() => workers.launched(message.launch, undefined));
   });
-  expect(await workers.of({}, undefined)).toBeUndefined();
+  expect(await workers.of({})).toBeUndefined();
 });
 
 test('a broker whose Worker has ended answers no more, and its Worker is ended once', async () => {
@@ -40,7 +40,7 @@ test('a broker whose Worker has ended answers no more, and its Worker is ended o
   });
   port2.addEventListener('message', ({ data }) => port2.postMessage({ id: data.id, value: null }), { once: true });
   port2.start();
-  const launching = await workers.of({}, undefined);
+  const launching = await workers.of({});
   const broker = await launching!.launch('here', new MessageChannel().port1, () => {});
   const asked = broker.ask('anything');
   workers.launched(1, undefined);
@@ -51,6 +51,14 @@ test('a broker whose Worker has ended answers no more, and its Worker is ended o
 });
 
 test('a launch is not mistaken for an answer', () => {
-  expect(fromEngine({ launch: 1, module: 'm', id: 3, value: 4 })).toEqual({ launch: 1, module: 'm' });
+  expect(fromEngine({ launch: 1, id: 3, value: 4 })).toEqual({ launch: 1 });
   expect(fromEngine({ launch: '1' })).toBeUndefined();
+});
+
+test('of a view only what it shows goes to a connection', () => {
+  const { near, sent } = port();
+  const all = Uint8Array.of(1, 2, 3, 4);
+  new Engine(near, () => {}).write(5, Buffer.from(all.buffer, 1, 2));
+  expect(sent.map(toEngine)).toEqual([{ send: 5, bytes: Uint8Array.of(2, 3) }]);
+  expect((sent[0] as { bytes: Uint8Array }).bytes.buffer.byteLength).toBe(2);
 });
