@@ -1,5 +1,7 @@
 //! What one partition's log must be, whatever happens to its broker.
 
+mod compaction;
+
 use super::{Checked, Loss};
 use crate::{
     ids::{Offset, ProducerEpoch, ProducerId, Sequence, TopicPartition},
@@ -20,6 +22,14 @@ pub(super) struct Kept {
     producer: ProducerId,
     producer_epoch: ProducerEpoch,
     sequence: Sequence,
+    /// `None`: it is of no transaction, or has no record left.
+    in_transaction: Option<Part>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Part {
+    Records,
+    Marker,
 }
 
 impl Kept {
@@ -33,6 +43,7 @@ impl Kept {
     }
 
     fn of(header: &BatchHeader) -> Self {
+        let part = if header.is_control() { Part::Marker } else { Part::Records };
         Self {
             base: header.base_offset,
             last: header.last_offset(),
@@ -41,6 +52,7 @@ impl Kept {
             producer: header.producer_id,
             producer_epoch: header.producer_epoch,
             sequence: header.base_sequence,
+            in_transaction: (header.is_transactional() && header.record_count > 0).then_some(part),
         }
     }
 }
@@ -225,24 +237,6 @@ impl Ghost {
         self.gone.extend(self.batches.iter_from(end).copied());
         self.truncate(to);
         is_shown
-    }
-
-    /// Somebody keeps of each key the last record alone.
-    pub fn begin_compaction(&mut self) {
-        self.is_compacted = true;
-    }
-
-    /// S4: compaction leaves every offset where it was. What is left is judged by what can be read in the end.
-    pub fn on_compacted(&mut self, server: &Server, id: TopicPartition) -> Checked {
-        let Some(log) = log_in(server, id) else { return Ok(()) };
-        let start = log.log_start_offset();
-        // What was appended in the same step is looked at next.
-        let left = batches_between(server, log, id, (start, log.log_end_offset().min(self.end)))?;
-        if left.last().map_or(start, Kept::end) != self.end.max(start) {
-            return Err(("S4", format!("{id:?} ended at {}, and compacted at {:?}", self.end, left.last())));
-        }
-        self.replace(start, &left);
-        Ok(())
     }
 
     fn replace(&mut self, start: Offset, batches: &[Kept]) {

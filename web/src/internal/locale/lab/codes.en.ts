@@ -41,7 +41,8 @@ export const codesEn = {
   'invariant.S2':
     'Data whose CRC is wrong is never served; damage is found and told, and never silently shortens a log.',
   'invariant.S3': 'After a failed write a log dir takes no append until it was opened anew or made room.',
-  'invariant.S4': 'Compaction keeps the last record of each key, keeps the order, and crosses neither HW nor LSO.',
+  'invariant.S4':
+    'Compaction keeps the last record of each key and the marker of each transaction that has a record left, keeps the order, and crosses neither HW nor LSO.',
   'invariant.S5': 'Indexes and leader-epoch cache agree with the log after truncation, crash and compaction.',
   'invariant.P1': 'Every request gets exactly one answer, in order on its connection, or the connection closes.',
   'invariant.P2': 'What is parked leaves no later than its deadline and no earlier than its condition.',
