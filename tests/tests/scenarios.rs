@@ -11,7 +11,11 @@ use ottla_tests::{
 
 /// Beside the story's own.
 fn other_seeds() -> &'static [u64] {
-    if Effort::asked() == Effort::Fast { &[] } else { &[1, 2, 3, 4, 5] }
+    match Effort::asked() {
+        Effort::Fast => &[],
+        Effort::Plain => &[1, 2],
+        Effort::Full => &[1, 2, 3, 4, 5],
+    }
 }
 
 #[test]

@@ -45,27 +45,37 @@ const MORE: Partial<Record<ScreenId, string[]>> = {
   'request-path': ['words', 'events', 'table'].map(view => `[name="requests-view"][value="${view}"]`),
 };
 
-for (const language of ['en', 'zh-Hans'])
-  for (const theme of ['light', 'dark'])
-    for (const width of [1280, 360])
-      test(`axe finds nothing on any screen: ${language}, ${theme}, ${width} px`, async () => {
-        await tab.driver.resize(width, 900);
-        await tab.choose('#language', language);
-        await tab.choose('#theme', theme);
-        await tab.until('the language', 'return document.documentElement.lang === of', language);
-        const found: string[] = [];
-        for (const { id } of SCREENS) {
-          await tab.show(id);
-          const note = async () => found.push(...(await violations(tab)).map(violation => `${id}: ${violation}`));
-          await note();
-          for (const more of MORE[id] ?? []) {
-            await tab.click(more);
-            await note();
-          }
-          await tab.screenshot(`${id}-${language}-${theme}-${width}`);
-        }
-        expect(found).toEqual([]);
-      });
+/** In the first four, each language meets each theme and each width, and so do these. A plain verify takes no more. */
+const LOOKS = [
+  ['en', 'light', 1280],
+  ['en', 'dark', 360],
+  ['zh-Hans', 'light', 360],
+  ['zh-Hans', 'dark', 1280],
+  ['en', 'light', 360],
+  ['en', 'dark', 1280],
+  ['zh-Hans', 'light', 1280],
+  ['zh-Hans', 'dark', 360],
+] as const;
+
+for (const [language, theme, width] of process.env['OTTLA_VERIFY'] === 'plain' ? LOOKS.slice(0, 4) : LOOKS)
+  test(`axe finds nothing on any screen: ${language}, ${theme}, ${width} px`, async () => {
+    await tab.driver.resize(width, 900);
+    await tab.choose('#language', language);
+    await tab.choose('#theme', theme);
+    await tab.until('the language', 'return document.documentElement.lang === of', language);
+    const found: string[] = [];
+    for (const { id } of SCREENS) {
+      await tab.show(id);
+      const note = async () => found.push(...(await violations(tab)).map(violation => `${id}: ${violation}`));
+      await note();
+      for (const more of MORE[id] ?? []) {
+        await tab.click(more);
+        await note();
+      }
+      await tab.screenshot(`${id}-${language}-${theme}-${width}`);
+    }
+    expect(found).toEqual([]);
+  });
 
 describe('at 320 px', () => {
   for (const language of ['en', 'zh-Hans'])
