@@ -64,7 +64,7 @@ describe.each(BROWSERS)('in %s', (browserName, startBrowser) => {
         postMessage.call(this, message, transfer);
       };
       await first.stop();
-      await (await Cluster.start({ name: 'another' })).stop();
+      await (await Cluster.start({ name: 'another', workers: 'each' })).stop();
       await Cluster.delete('another');
       return given;`);
     expect(given).toEqual([true, true, true, true]);
