@@ -230,10 +230,7 @@ impl Invariants {
             Event::BrokerStarted {} => self.on_opened(now, server),
             Event::RequestReceived { .. } => self.messages += 1,
             Event::CompactionBegun { topic, partition, .. } => {
-                self.mark("compaction");
-                let id = TopicPartition { topic, partition };
-                self.replication.begin_compaction(id);
-                (0..self.servers).for_each(|of| _ = self.ghost(of, id));
+                self.on_compaction_begun(now, server, TopicPartition { topic, partition });
             }
             Event::SegmentsCompacted { topic, partition, .. } => {
                 self.on_compacted(now, server, TopicPartition { topic, partition });

@@ -2,11 +2,12 @@
 
 mod compaction;
 
+use self::compaction::Needed;
 use super::{Checked, Loss};
 use crate::{
     ids::{Offset, ProducerEpoch, ProducerId, Sequence, TopicPartition},
     log::{Log, Read},
-    record::{Batch, BatchHeader},
+    record::{Batch, BatchHeader, Record},
     runs::Runs,
     sorted::{SortedMap, SortedSet},
     world::{server::Server, swarm::Row},
@@ -90,6 +91,8 @@ pub(super) struct Ghost {
     is_damaged: bool,
     /// Batches in it may be less than they were, here or where they came from.
     is_compacted: bool,
+    /// What the last compaction to begin has to leave.
+    must_stay: Vec<Needed>,
     /// Brokers alone write to it, for producers too.
     is_internal: bool,
 }
@@ -211,7 +214,7 @@ impl Ghost {
     }
 
     pub fn own_bytes(&self) -> u64 {
-        self.batches.own_bytes()
+        self.batches.own_bytes() + size_of_val(&self.must_stay[..]) as u64
     }
 
     /// The first batch that begins at or beyond `offset`.
@@ -271,6 +274,7 @@ impl Ghost {
                 self.latest.insert(producer, before.base);
             }
         }
+        self.must_stay.retain(|needed| needed.offset < to);
         self.end = self.end.min(to);
     }
 
@@ -365,6 +369,7 @@ impl Ghost {
         }
         self.truncate(found.end);
         self.end = found.end;
+        self.must_stay.clear();
         (self.promised, self.high_watermark) = (0, found.high_watermark);
         self.is_damaged |= found.is_damaged;
         Ok(())
@@ -431,6 +436,12 @@ pub(super) fn contents(server: &Server, log: &Log, id: TopicPartition) -> Result
     let mut batches = Vec::new();
     walk(server, log, (id, log.log_start_offset(), log.log_end_offset()), |batch| batches.push(batch))?;
     Ok(batches)
+}
+
+/// Those that can be read.
+pub(super) fn records(batch: &Batch) -> impl Iterator<Item = Record> {
+    const BYTES_MAX: usize = 1 << 24;
+    batch.records(BYTES_MAX).into_iter().flatten().flatten()
 }
 
 fn read_into(batches: &mut Vec<Kept>, server: &Server, log: &Log, range: (TopicPartition, Offset, Offset)) -> Checked {

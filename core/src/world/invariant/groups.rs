@@ -21,9 +21,6 @@ use crate::{
     },
 };
 
-/// A batch of coordinators decompresses to no more.
-const BATCH_BYTES_MAX: usize = 1 << 24;
-
 /// The epochs of members, by server, its life, group and member.
 #[derive(Clone, Debug, Default)]
 pub(super) struct GroupGhost {
@@ -146,7 +143,7 @@ fn replay(server: &Server, topics: &Topics, id: TopicPartition) -> Result<Record
             continue;
         }
         let producer = header.is_transactional().then_some((header.producer_id, header.producer_epoch));
-        for record in batch.records(BATCH_BYTES_MAX).into_iter().flatten().flatten() {
+        for record in ghost::records(&batch) {
             let read = OffsetsRecord::read(&record.key.unwrap_or_default(), record.value.as_deref(), producer);
             if let Some(read) = read.filter(|_| record.offset < end) {
                 recorded.apply(&read, record.offset);

@@ -90,6 +90,16 @@ impl Invariants {
         self.ghost(index, id).on_replicated(server, id, from, to)
     }
 
+    pub(super) fn on_compaction_begun(&mut self, now: Instant, server: &Server, id: TopicPartition) {
+        self.mark("compaction");
+        self.replication.begin_compaction(id);
+        (0..self.servers).for_each(|of| _ = self.ghost(of, id));
+        if !self.damage.is_in_log(server, id) {
+            let result = self.ghost(index_of(server), id).on_compaction_begun(server, id);
+            self.expect(now, result);
+        }
+    }
+
     pub(super) fn on_compacted(&mut self, now: Instant, server: &Server, id: TopicPartition) {
         self.mark("segments compacted");
         // The new file may have been damaged when it was written.

@@ -16,9 +16,6 @@ use crate::{
     },
 };
 
-/// A batch of a visitor decompresses to no more.
-const BATCH_BYTES_MAX: usize = 1 << 20;
-
 /// By server, its life, and partition.
 type Place = (u32, u32, TopicPartition);
 
@@ -137,7 +134,7 @@ pub(super) fn check_ended(swarm: &Swarm, servers: &[Server], history: &History) 
                     }
                     ends.extend(values.into_iter().map(|value| ((key, value), marker.is_committed)));
                 } else if header.is_transactional() {
-                    let records = batch.records(BATCH_BYTES_MAX).into_iter().flatten().filter_map(Result::ok);
+                    let records = ghost::records(&batch);
                     let values = records.filter_map(|record| Some(u64::from_be_bytes(*record.value?.first_chunk()?)));
                     let of_producer = open.entry(header.producer_id).or_insert((header.producer_epoch, Vec::new()));
                     of_producer.1.extend(values);

@@ -1,11 +1,22 @@
 //! What compaction may make of a log: S4.
 
-use super::{Checked, Ghost, Kept, Part, batches_between, log_in};
+use bytes::Bytes;
+
+use super::{Checked, Ghost, Kept, Part, contents, log_in, records};
 use crate::{
-    ids::{Offset, TopicPartition},
-    sorted::SortedSet,
+    ids::{Offset, ProducerId, TopicPartition},
+    record::{Batch, Record, internal::TransactionMarker},
+    sorted::{SortedMap, SortedSet},
     world::server::Server,
 };
+
+/// A record that compaction has to leave.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Needed {
+    pub offset: Offset,
+    /// Of a tombstone: only for as long as this record of its key is there.
+    deletes: Option<Offset>,
+}
 
 impl Ghost {
     /// Somebody keeps of each key the last record alone.
@@ -13,18 +24,39 @@ impl Ghost {
         self.is_compacted = true;
     }
 
-    /// S4: compaction leaves every offset where it was. What is left is judged by what can be read in the end.
+    pub fn on_compaction_begun(&mut self, server: &Server, id: TopicPartition) -> Checked {
+        let Some(log) = log_in(server, id) else { return Ok(()) };
+        self.must_stay = must_stay(&contents(server, log, id)?, self.high_watermark);
+        Ok(())
+    }
+
+    /// S4: compaction leaves every offset where it was, and what must stay.
     pub fn on_compacted(&mut self, server: &Server, id: TopicPartition) -> Checked {
         let Some(log) = log_in(server, id) else { return Ok(()) };
         let start = log.log_start_offset();
+        let batches = contents(server, log, id)?;
         // What was appended in the same step is looked at next.
-        let left = batches_between(server, log, id, (start, log.log_end_offset().min(self.end)))?;
+        let left = batches.iter().map(|batch| Kept::of(batch.header())).filter(|kept| kept.base < self.end);
+        let left: Vec<Kept> = left.collect();
         if left.last().map_or(start, Kept::end) != self.end.max(start) {
             return Err(("S4", format!("{id:?} ended at {}, and compacted at {:?}", self.end, left.last())));
         }
         self.check_markers(id, start, &left)?;
+        self.check_records(id, start, &batches)?;
         self.replace(start, &left);
         Ok(())
+    }
+
+    fn check_records(&self, id: TopicPartition, start: Offset, left: &[Batch]) -> Checked {
+        let left: SortedSet<Offset> = left.iter().flat_map(records).map(|record| record.offset).collect();
+        let mut gone = self.must_stay.iter().filter(|needed| needed.offset >= start && !left.contains(&needed.offset));
+        gone.try_for_each(|&Needed { offset, deletes }| match deletes {
+            None => Err(("S4", format!("{id:?}: {offset} is gone, and nothing stable had taken its place"))),
+            Some(older) if older >= start && left.contains(&older) => {
+                Err(("S4", format!("{id:?}: the tombstone at {offset} is gone, and {older} of its key is not")))
+            }
+            Some(_) => Ok(()),
+        })
     }
 
     /// S4: a marker stays for as long as a record of its transaction does.
@@ -47,4 +79,46 @@ impl Ghost {
         }
         Ok(())
     }
+}
+
+/// All records from the last stable offset on, and before it the last of each key that was not aborted.
+fn must_stay(batches: &[Batch], high_watermark: Offset) -> Vec<Needed> {
+    let (stable, aborted) = transactions(batches, high_watermark);
+    let mut needed = Vec::new();
+    // Of each key the records with a value, and the last one.
+    let mut keys: SortedMap<Bytes, (Vec<Offset>, Offset)> = SortedMap::new();
+    for batch in batches {
+        let counts = !batch.header().is_control() && !aborted.contains(&batch.header().base_offset);
+        for Record { offset, key, value, .. } in records(batch) {
+            if offset >= stable {
+                needed.push(Needed { offset, deletes: None });
+            } else if let Some(key) = key.filter(|_| counts) {
+                let (values, last) = keys.entry(key).or_default();
+                values.extend(value.map(|_| offset));
+                *last = offset;
+            }
+        }
+    }
+    for (values, offset) in keys.into_values() {
+        match values.last() == Some(&offset) {
+            true => needed.push(Needed { offset, deletes: None }),
+            false => needed.extend(values.into_iter().map(|older| Needed { offset, deletes: Some(older) })),
+        }
+    }
+    needed
+}
+
+/// The last stable offset, and where aborted batches begin. By the batches alone: what the broker knows of them may be wrong.
+fn transactions(batches: &[Batch], high_watermark: Offset) -> (Offset, SortedSet<Offset>) {
+    let mut open: SortedMap<ProducerId, Vec<Offset>> = SortedMap::new();
+    let mut aborted = SortedSet::new();
+    for batch in batches.iter().take_while(|batch| batch.header().base_offset < high_watermark) {
+        let header = batch.header();
+        if let Some(marker) = TransactionMarker::of_batch(batch) {
+            aborted.extend(open.remove(&marker.producer_id).filter(|_| !marker.is_committed).into_iter().flatten());
+        } else if header.is_transactional() && header.record_count > 0 {
+            open.entry(header.producer_id).or_default().push(header.base_offset);
+        }
+    }
+    (open.into_values().flatten().fold(high_watermark, Offset::min), aborted)
 }
