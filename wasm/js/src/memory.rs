@@ -15,8 +15,10 @@ pub fn bytes() -> u64 {
 
 /// Where it has grown since the last call, lets it grow by an eighth more.
 ///
-/// Rust's allocator asks for 64 KiB at a time, and V8 takes each time for a reason to collect garbage. Pages that nobody
-/// touches cost nothing.
+/// Rust's allocator asks for 64 KiB at a time, and in V8 each time is dear. Pages that nobody touches cost nothing.
+///
+/// Called between pieces of work, since an allocator that does it by itself takes `unsafe` and is no faster: in Node a world of
+/// 200 MB ran at 45 times real time with this, at 27 with `talc` instead, and at 44 with a `talc` that grew in the same steps.
 pub fn grow_ahead() {
     thread_local!(static KNOWN: Cell<u64> = const { Cell::new(0) });
     if bytes() > KNOWN.get() {
