@@ -31,6 +31,9 @@ const SOURCES = join(import.meta.dirname, '../../src');
 const LOOKED_UP =
   /^(event|why|metadata|happened|kind|phase|break|fault|flag|console\.(note|example)|metrics|lesson\.[a-z]+)\./;
 
+/** Chinese has it as a name, with a capital. */
+const SMALL_BROKER = /(?<![\w.`-])broker(?![\w.`-])/;
+
 type Catalogue = Record<string, Message>;
 const CATALOGUES: [string, Catalogue, Catalogue][] = [
   ['the page', en, zhHans],
@@ -99,7 +102,7 @@ describe.each(CATALOGUES)('the words of %s', (_, english, chinese) => {
       .flatMap(forms)
       .map(words => words.replace(/\{\w+\}|（[a-z ]+）/g, ''));
     const other = /(?<![\w.-])(leader|follower|controller|epoch)(?![\w.-])|偏移量|协调器|跟随者/i;
-    expect(said.filter(words => other.test(words))).toEqual([]);
+    expect(said.filter(words => other.test(words) || SMALL_BROKER.test(words))).toEqual([]);
   });
 
   test('are never empty, and never left in English', () => {
@@ -236,6 +239,7 @@ describe('what the core says', () => {
     const named = (sentence: string) => sentence.match(/`[^`]+`|[A-Z]+(_[A-Z]+)+|-?\d+/g)?.sort();
     for (const [english, chinese] of Object.entries(sourcesZhHans))
       expect(named(chinese), english).toEqual(named(english));
+    expect(Object.values(sourcesZhHans).filter(chinese => SMALL_BROKER.test(chinese))).toEqual([]);
   });
 
   test('every reason has words', () => {

@@ -24,8 +24,8 @@ export const configsZhHans: Record<keyof typeof configsEn, Message> = {
   'config.unclean.leader.election.enable': '没有其他副本可用时，是否允许不同步的副本成为领导者（会丢失消息）。',
   'config.compression.type': '批次以哪种压缩方式存储；producer 表示保持生产者发来的样子。',
   'config.message.timestamp.type': '消息保留生产者给的时间，还是采用追加时的时间。',
-  'config.message.timestamp.before.max.ms': '消息时间最多可以比 broker 的时间早多少毫秒。',
-  'config.message.timestamp.after.max.ms': '消息时间最多可以比 broker 的时间晚多少毫秒。',
-  'config.leader.replication.throttled.replicas': '哪些领导者向不同步的副本限速发送，写作 分区:broker；* 表示全部。',
-  'config.follower.replication.throttled.replicas': '哪些副本在达到同步之前限速拉取，写作 分区:broker；* 表示全部。',
+  'config.message.timestamp.before.max.ms': '消息时间最多可以比 Broker 的时间早多少毫秒。',
+  'config.message.timestamp.after.max.ms': '消息时间最多可以比 Broker 的时间晚多少毫秒。',
+  'config.leader.replication.throttled.replicas': '哪些领导者向不同步的副本限速发送，写作 分区:Broker；* 表示全部。',
+  'config.follower.replication.throttled.replicas': '哪些副本在达到同步之前限速拉取，写作 分区:Broker；* 表示全部。',
 };

@@ -19,7 +19,7 @@ export const groupsZhHans: Record<keyof typeof groupsEn, Message> = {
   'groups.join': '添加读取 {topic} 的消费者',
   'groups.part': '移除一个',
   'groups.look': '重新查看',
-  'groups.about': '{protocol} 协议，由 broker {broker} 协调',
+  'groups.about': '{protocol} 协议，由 Broker {broker} 协调',
   'groups.epoch': '纪元 {epoch}',
   'groups.member': '成员',
   'groups.assigned': '读取',

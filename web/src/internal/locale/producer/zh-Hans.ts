@@ -26,7 +26,7 @@ export const producerZhHans: Record<keyof typeof producerEn, Message> = {
   'producer.batch.waiting': '等待中',
   'producer.batch.in-flight': '已发送，尚无回应',
   'producer.batch.again': '第 {attempts} 次',
-  'producer.broker': 'Kafka 的 broker',
+  'producer.broker': 'Kafka 的 Broker',
   'producer.broker.role': '保存批次，或说明为何不能',
   'producer.answers': '返回的结果',
   'producer.answers.role': '成功则返回元数据；失败时，重试有用就重试，否则抛出异常。',
