@@ -13,6 +13,8 @@ export class RawConnection implements Connection {
   }
 
   send(bytes: Uint8Array): void {
+    // Not `instanceof`: another frame has a `Uint8Array` of its own.
+    if (bytes?.[Symbol.toStringTag] !== 'Uint8Array') throw new TypeError('a connection takes a Uint8Array');
     this.#engine.write(this.#number, bytes);
   }
 

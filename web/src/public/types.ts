@@ -369,6 +369,7 @@ export interface GroupMember {
 
 /** Raw bytes to and from a broker, as over a socket. */
 export interface Connection extends AsyncIterable<Uint8Array> {
+  /** Copies them. Throws a `TypeError` for anything else. */
   send(bytes: Uint8Array): void;
   close(): void;
 }

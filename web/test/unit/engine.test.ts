@@ -1,7 +1,9 @@
 /** What the near end of an engine does with the other Workers that the engine asks for. */
 
+import { runInNewContext } from 'node:vm';
 import { expect, test } from 'vitest';
 import { BrokerWorkers } from '../../src/internal/broker-workers.js';
+import { RawConnection } from '../../src/internal/connection.js';
 import { Engine } from '../../src/internal/engine.js';
 import { fromEngine, toEngine, type FromEngine, type Port, type ToEngine } from '../../src/internal/protocol.js';
 
@@ -61,4 +63,17 @@ test('of a view only what it shows goes to a connection', () => {
   new Engine(near, () => {}).write(5, Buffer.from(all.buffer, 1, 2));
   expect(sent.map(toEngine)).toEqual([{ send: 5, bytes: Uint8Array.of(2, 3) }]);
   expect((sent[0] as { bytes: Uint8Array }).bytes.buffer.byteLength).toBe(2);
+});
+
+test.each([5, 'five', new Uint16Array(2), undefined])('a connection refuses %j, which is no bytes', given => {
+  const { near, sent } = port();
+  const connection = new RawConnection(new Engine(near, () => {}), 5);
+  expect(() => connection.send(given as unknown as Uint8Array)).toThrow('a connection takes a Uint8Array');
+  expect(sent).toEqual([]);
+});
+
+test('a connection takes bytes that were made in another frame', () => {
+  const { near, sent } = port();
+  new RawConnection(new Engine(near, () => {}), 5).send(runInNewContext('Uint8Array.of(7)') as Uint8Array);
+  expect(sent).toEqual([{ send: 5, bytes: Uint8Array.of(7) }]);
 });
