@@ -88,6 +88,21 @@ fn a_world_that_fails_is_told_so_that_it_can_be_seen_again() {
 }
 
 #[test]
+fn as_many_events_are_told_as_were_asked_for_with_the_faults_among_them() {
+    let dir = tempfile::tempdir().unwrap();
+    let text = "ottla 1\nvisitors 3\ntopics 1\nwork send poll\nbeat 10ms\nduration 20s\nat 1s kill 1 for 1s\nat 9s kill 1\nat 10s expect serving 1\n";
+    let story = file(dir.path(), "story.txt", text);
+    let told = |events| {
+        let said = String::from_utf8(sim(&["--scenario", &story, "--events", events]).stdout).unwrap();
+        said.lines().skip(2).take_while(|line| !line.contains("see it: ")).map(str::to_owned).collect::<Vec<_>>()
+    };
+    let (some, all) = (told("3000"), told("1000000"));
+    assert_eq!(some.len(), 3_000);
+    assert!(all.ends_with(&some));
+    assert!(all.iter().any(|line| line.contains("1.000000") && line.ends_with("kill 1 for 1s")));
+}
+
+#[test]
 fn a_journal_is_saved_and_comes_to_the_same() {
     let dir = tempfile::tempdir().unwrap();
     let path = dir.path().join("journal.txt");

@@ -29,7 +29,7 @@ pub struct Arguments {
     /// Write the journal of the world, or of the first that fails, to a file
     #[arg(long, value_name = "FILE")]
     pub save: Option<PathBuf>,
-    /// How many of the latest events of a world that fails are told
+    /// How many of the latest events and faults of a world that fails are told
     #[arg(long, value_name = "N", default_value_t = 40)]
     pub events: usize,
     /// Make the first world that fails as small as it gets
