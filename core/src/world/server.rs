@@ -112,8 +112,10 @@ pub(super) struct StorageMood {
     pub is_dropped: bool,
     /// The next load reads elsewhere.
     pub is_misread: bool,
-    /// It ends with its process, and has so much room.
-    pub memory_only: Option<u64>,
+    /// It ends with its process.
+    pub is_volatile: bool,
+    /// Bytes that each new one holds.
+    pub capacity: Option<u64>,
     /// It takes so many times as long, until then.
     pub slow: Option<(u32, Instant)>,
     /// Some call of this life failed.
@@ -125,8 +127,8 @@ pub(super) struct StorageMood {
 impl StorageMood {
     /// Everything is well. Says whether it was gone, which only opening it again ends.
     pub fn heal(&mut self) -> bool {
-        let Self { is_gone, memory_only, calls, has_failed, .. } = *self;
-        *self = Self { memory_only, calls, has_failed, ..Self::default() };
+        let Self { is_gone, is_volatile, calls, has_failed, .. } = *self;
+        *self = Self { is_volatile, calls, has_failed, ..Self::default() };
         is_gone
     }
 }
@@ -211,7 +213,7 @@ impl Server {
     /// The process is gone.
     pub(super) fn end(&mut self) {
         if let Some(node) = self.node.take() {
-            self.is_replaced |= self.storage.memory_only.is_some();
+            self.is_replaced |= self.storage.is_volatile;
             self.past_digest = self.past_digest.rotate_left(13) ^ node.trace().digest();
         }
         (self.is_ready, self.is_stopping) = (false, false);

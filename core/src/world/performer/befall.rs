@@ -163,7 +163,8 @@ impl World {
 
     fn keep_in_memory(&mut self, server: u32, room: u64) {
         let found = &mut self.servers[server as usize];
-        found.storage.memory_only = Some(found.disk.used() + room);
-        found.disk.set_capacity(found.storage.memory_only);
+        found.storage.is_volatile = true;
+        found.storage.capacity = Some(found.disk.used() + room);
+        found.disk.set_capacity(found.storage.capacity);
     }
 }

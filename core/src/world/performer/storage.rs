@@ -199,7 +199,7 @@ impl World {
     pub(super) fn replace_disk(&mut self, index: u32) {
         let server = &mut self.servers[index as usize];
         server.disk = Disk::with_crashes();
-        server.disk.set_capacity(server.storage.memory_only);
+        server.disk.set_capacity(server.storage.capacity);
         server.is_replaced = false;
         let is_whole = self.invariants.on_disk_replaced(index);
         self.history.begin_anew(is_whole);
