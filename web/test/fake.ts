@@ -3,6 +3,7 @@
  * can be told to fail. Never part of the built page.
  */
 
+import { CODECS } from '../src/internal/batch.js';
 import type { ClusterDoor, RunningCluster } from '../src/internal/cluster.js';
 import type {
   Batch,
@@ -345,7 +346,7 @@ function makeBatch(baseOffset: bigint, records: NewRecord[], compression: Batch[
     value: encode(value),
     headers: headers.map(([name, content]) => [name, encode(content)] as [string, Uint8Array | null]),
   }));
-  const attributes = ['none', 'gzip', 'snappy', 'lz4'].indexOf(compression);
+  const attributes = CODECS.indexOf(compression);
   const bytes = batchBytes(baseOffset, plain, attributes);
   const stored: StoredRecord[] = plain.map((record, delta) => ({
     ...record,

@@ -20,6 +20,10 @@ impl Compression {
         Self::ALL.into_iter().find(|codec| *codec as i16 == number)
     }
 
+    pub fn named(name: &str) -> Option<Self> {
+        Self::ALL.into_iter().find(|codec| codec.name() == name)
+    }
+
     /// As Kafka's tools and `compression.type` of a producer name it.
     pub const fn name(self) -> &'static str {
         match self {

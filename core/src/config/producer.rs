@@ -136,8 +136,7 @@ impl Value for Acks {
 impl Value for Compression {
     const KIND: Kind = Kind::String;
     fn parse(text: &str) -> Result<Self, String> {
-        let found = Self::ALL.into_iter().find(|codec| codec.name() == text);
-        found.ok_or_else(|| "String must be one of: none, gzip, snappy, lz4, zstd".to_owned())
+        Self::named(text).ok_or_else(|| "String must be one of: none, gzip, snappy, lz4, zstd".to_owned())
     }
     fn print(&self) -> String {
         self.name().to_owned()

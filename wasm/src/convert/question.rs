@@ -134,15 +134,8 @@ pub fn send(request: JsValue) -> Result<Question, Refusal> {
 }
 
 fn settings(compression: Option<&str>, acks: Option<i32>) -> Result<(Option<Compression>, Option<Acks>), Refusal> {
-    let compression = match compression {
-        None => None,
-        Some("none") => Some(Compression::None),
-        Some("gzip") => Some(Compression::Gzip),
-        Some("snappy") => Some(Compression::Snappy),
-        Some("lz4") => Some(Compression::Lz4),
-        // The encoder would weigh more than all of the others, and lz4 is as good here.
-        Some(other) => return Err(Refusal::invalid(format!("the page does not compress with `{other}`"))),
-    };
+    let unknown = |name| Refusal::invalid(format!("compression is none, gzip, snappy, lz4 or zstd, not `{name}`"));
+    let compression = compression.map(|name| Compression::named(name).ok_or_else(|| unknown(name))).transpose()?;
     let acks = match acks {
         None => None,
         Some(-1) => Some(Acks::All),

@@ -29,7 +29,8 @@ export interface BatchView {
 
 const HEADER_BYTES = 61;
 const CRC_FROM = 21;
-const CODECS = ['none', 'gzip', 'snappy', 'lz4', 'zstd'];
+/** By their number in a batch's attributes. */
+export const CODECS = ['none', 'gzip', 'snappy', 'lz4', 'zstd'] as const;
 
 export function readBatch(bytes: Uint8Array): BatchView {
   if (bytes.length < HEADER_BYTES) return { fields: [], isCrcRight: false, isCompressed: false, records: 0 };

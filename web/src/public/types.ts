@@ -125,7 +125,7 @@ export interface ProduceRequest {
   topic: string;
   partition: number;
   records: NewRecord[];
-  compression?: Exclude<Compression, 'zstd'>;
+  compression?: Compression;
   acks?: -1 | 0 | 1;
   signal?: AbortSignal;
 }

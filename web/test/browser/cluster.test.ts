@@ -1,6 +1,7 @@
 /** The package's public API on the real engine: what a page can ask of a cluster, and what becomes of its records. */
 
 import { afterEach, describe, expect, test } from 'vitest';
+import { CODECS } from '../../src/internal/batch.js';
 import { BROWSERS } from './drive/browsers.js';
 import { PAGE } from './drive/built.js';
 import { eachTab } from './drive/site.js';
@@ -17,6 +18,24 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
   afterEach(() => expect(tab.errors).toEqual([]));
 
   const inPage = <T>(body: string) => tab.look<T>(PRELUDE + body);
+
+  test('every codec that a broker reads, the page writes', async () => {
+    const found = await inPage(`
+      const cluster = await Cluster.start({ name: 'codecs', storage: 'memory', brokers: 1 });
+      await cluster.createTopic({ name: 't' });
+      const records = [{ value: 'again '.repeat(500) }];
+      const write = compression => cluster.produce({ topic: 't', partition: 0, compression, records });
+      for (const codec of ${JSON.stringify(CODECS)}) await write(codec);
+      const unknown = await write('brotli').catch(error => error.detail);
+      const { batches } = await cluster.fetch({ topic: 't', partition: 0, offset: 0n });
+      await cluster.stop();
+      return { unknown, read: batches.map(batch => [batch.compression, batch.bytes.length < 500, text(batch.records[0].value)]) };
+    `);
+    expect(found).toEqual({
+      unknown: expect.stringContaining('not `brotli`'),
+      read: CODECS.map(codec => [codec, codec !== 'none', 'again '.repeat(500)]),
+    });
+  });
 
   test('records come back as they were sent', async () => {
     const found = await inPage(`

@@ -149,8 +149,7 @@ fn produce(words: &mut Words<'_>) -> Result<Produce, Wrong> {
 }
 
 fn codec(word: Word<'_>) -> Result<Compression, Wrong> {
-    let found = Compression::ALL.into_iter().find(|codec| codec.name() == word.0);
-    found.ok_or_else(|| format!("there is no codec {}", shown(word.0)))
+    Compression::named(word.0).ok_or_else(|| format!("there is no codec {}", shown(word.0)))
 }
 
 pub(super) fn acks(words: &mut Words<'_>) -> Result<Acks, Wrong> {

@@ -133,7 +133,7 @@ export const consoleEn = {
   'flag.-Z': 'NULL for what is null',
   'flag.-k': 'the key of every record',
   'flag.-H': 'a header of every record',
-  'flag.-z': 'packs batches: gzip, snappy, lz4',
+  'flag.-z': 'packs batches: gzip, snappy, lz4, zstd',
   'flag.-X': 'a config of the client',
   'flag.-q': 'says nothing but the records',
   'flag.-v': 'says more',

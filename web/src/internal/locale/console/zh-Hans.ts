@@ -134,7 +134,7 @@ export const consoleZhHans: Record<keyof typeof consoleEn, Message> = {
   'flag.-Z': '空值显示为 NULL',
   'flag.-k': '每条消息的键',
   'flag.-H': '每条消息的一个头部',
-  'flag.-z': '压缩批次：gzip、snappy、lz4',
+  'flag.-z': '压缩批次：gzip、snappy、lz4、zstd',
   'flag.-X': '客户端的一项配置',
   'flag.-q': '除消息外不显示其他内容',
   'flag.-v': '显示更多内容',

@@ -1,6 +1,7 @@
 /** Writes records to the selected topic: any key and value, null included. */
 
 import { html, nothing } from 'lit';
+import { CODECS } from '../../batch.js';
 import type { Failure } from '../../failure.js';
 import { text } from '../../locale.js';
 import type { ReadRecord } from '../../reader.js';
@@ -12,7 +13,6 @@ import { guardComposition, Screen } from '../screen.js';
 import { addressOf } from '../screens.js';
 import { Unanswered } from '../unanswered.js';
 
-const COMPRESSIONS = ['none', 'gzip', 'snappy', 'lz4'] as const;
 const ACKS = [-1, 1, 0] as const;
 
 export class ProduceForm extends Screen {
@@ -86,7 +86,7 @@ export class ProduceForm extends Screen {
       <label class="grow">
         <span>${text('produce.compression')}</span>
         <select name="compression">
-          ${COMPRESSIONS.map(name => html`<option value=${name}>${name}</option>`)}
+          ${CODECS.map(name => html`<option value=${name}>${name}</option>`)}
         </select>
       </label>
       <label class="grow">
@@ -265,7 +265,7 @@ export class ProduceForm extends Screen {
     return {
       topic,
       partition: Number(form.get('partition')),
-      compression: String(form.get('compression')) as (typeof COMPRESSIONS)[number],
+      compression: String(form.get('compression')) as (typeof CODECS)[number],
       acks: Number(form.get('acks')) as (typeof ACKS)[number],
       records: [record],
     };

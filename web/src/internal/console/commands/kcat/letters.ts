@@ -23,7 +23,7 @@ export const LETTERS = {
   Z: {},
   k: { takes: 'KEY' },
   H: { takes: 'NAME=VALUE' },
-  z: { takes: 'CODEC', proposes: ['gzip', 'snappy', 'lz4'] },
+  z: { takes: 'CODEC', proposes: ['gzip', 'snappy', 'lz4', 'zstd'] },
   X: { takes: 'NAME=VALUE' },
   q: {},
   v: {},
