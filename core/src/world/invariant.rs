@@ -35,11 +35,10 @@ use super::{
     visitor::Visitor,
 };
 use crate::{
-    broker::peer::METADATA_TOPIC,
     client::{ClientAnswer, ClientError},
     error::Fatal,
     ids::{ConnectionId, PartitionIndex, TopicPartition},
-    log::layout,
+    log::layout::{self, METADATA_TOPIC},
     sorted::SortedMap,
     time::Instant,
     trace::{Event, Traced},
@@ -403,6 +402,12 @@ impl Invariants {
         };
         if servers.iter().any(is_held_up) {
             self.mark("a coordinator cannot read its log");
+            return true;
+        }
+        if self.replication.may_have_lost() && in_sync::is_coordinator_lost(servers) {
+            self.mark("a coordinator waits for an unclean election");
+            let result = self.check_settled(now, servers);
+            self.expect(now, result);
             return true;
         }
         if phase != Phase::Over {

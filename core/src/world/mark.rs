@@ -48,6 +48,7 @@ pub const MARKS: &[&str] = &[
     "group read to its end",
     "damage keeps a log dir closed",
     "a coordinator cannot read its log",
+    "a coordinator waits for an unclean election",
     "damage in a log that is open",
     // Why a request waited, and that one waited in vain.
     "more-bytes",

@@ -2,7 +2,14 @@
 //! all is healed.
 
 use super::{Checked, ghost::log_in};
-use crate::{controller::Image, ids::*, replica::Partition, sorted::SortedSet, world::server::Server};
+use crate::{
+    config::topic::{OFFSETS_TOPIC, TRANSACTIONS_TOPIC},
+    controller::Image,
+    ids::*,
+    replica::Partition,
+    sorted::SortedSet,
+    world::server::Server,
+};
 
 /// What the one who decides has committed. `None` while nobody does: who still takes himself for the controller, and does not know
 /// of what others do, is none.
@@ -62,6 +69,21 @@ pub(super) fn check_joined(servers: &[Server], server: &Server, id: TopicPartiti
         true => Err(("R9", format!("{id:?}: {replica} has joined, and its broker is fenced or stops"))),
         false => Ok(()),
     }
+}
+
+/// Whether all who had everything of a coordinator's partition have lost it, and its last leader has another disk. Nobody leads it
+/// then before an operator says that the rest will do, and a world has none.
+pub(super) fn is_coordinator_lost(servers: &[Server]) -> bool {
+    let Some(image) = controller(servers) else { return false };
+    let topics = [OFFSETS_TOPIC, TRANSACTIONS_TOPIC].into_iter().filter_map(|name| image.topic_named(name));
+    topics.flat_map(|topic| topic.partitions().values()).any(|decided| {
+        let has_another_disk = |last: &BrokerId| {
+            image.broker(*last).is_some_and(|broker| !broker.has_online(decided.directory(*last).unwrap_or_default()))
+        };
+        decided.in_sync.is_empty()
+            && decided.eligible.is_empty()
+            && decided.last_known_eligible.iter().any(has_another_disk)
+    })
 }
 
 /// L2: every partition has a leader. L4: every replica is in sync and has all there is. L6: no reassignment is half done. L9:
