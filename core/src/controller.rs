@@ -33,10 +33,9 @@ mod topics;
 
 pub use self::{
     acls::{AccessControlFilter, AccessControlRule},
-    brokers::{BrokerRegistrationRequest, ControllerRegistrationRequest},
+    brokers::BrokerRegistrationRequest,
     catalog::{Catalog, Change, ConfigEdit, ConfigOperation, NewTopic, Refused, Topic},
     configs::ConfigAlteration,
-    directories::DirectoryAssignment,
     elect::{Elected, ElectionKind},
     features::{FeatureUpdate, GROUP_VERSION, TRANSACTION_VERSION, UpgradeKind, supported_features},
     heartbeats::{Heartbeat, HeartbeatReply},

@@ -50,6 +50,7 @@ use crate::{
     effect::Address,
     error::ErrorCode,
     ids::{BrokerEpoch, BrokerId, DirectoryId, LeaderEpoch, ProducerId},
+    log::layout::METADATA_TOPIC,
     quorum::{Answer, Question, ReplicaKey, Standing, VoterChange},
     record::internal::control::{KRaftVersionFeature, Voter, VoterEndpoint},
     trace::event::CloseReason,
@@ -67,8 +68,7 @@ pub use self::{
 };
 pub(super) use self::{envelope::open, fetch_metadata::is_of_metadata_log};
 
-/// The metadata log's topic, and its only partition.
-pub const METADATA_TOPIC: &str = "__cluster_metadata";
+/// The metadata log's only partition.
 const METADATA_PARTITION: i32 = 0;
 /// `Uuid.METADATA_TOPIC_ID`.
 const METADATA_TOPIC_ID: Uuid = Uuid::from_bytes([0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1]);

@@ -7,7 +7,7 @@ use super::{
 };
 use crate::{error::ErrorCode, ids::*, record::internal::metadata::*, sorted::SortedSet};
 
-/// Brokers, and controllers, that may be registered. Kafka has no such bound.
+/// Brokers that may be registered. Kafka has no such bound.
 const NODES_MAX: usize = 1_000;
 
 /// What a broker tells of itself when it starts (BrokerRegistration).
@@ -24,15 +24,6 @@ pub struct BrokerRegistrationRequest {
     /// The epoch of the run whose clean end it found in its log dir, -1 for none; `None` where the request's version has
     /// no place for it. Any other than the last one's says that what it held may be lost.
     pub previous_epoch: Option<BrokerEpoch>,
-}
-
-/// What a controller tells of itself (ControllerRegistration).
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct ControllerRegistrationRequest {
-    pub controller: BrokerId,
-    pub incarnation: IncarnationId,
-    pub listeners: Vec<Endpoint>,
-    pub features: Vec<SupportedFeature>,
 }
 
 impl<A> Controller<A> {
@@ -88,27 +79,6 @@ impl<A> Controller<A> {
         let next_offset = moment.next_offset + decision.records.len() as Offset - 1;
         self.heartbeats.register(request.broker, epoch, Moment { next_offset, ..moment });
         decision
-    }
-
-    /// ControllerRegistration.
-    ///
-    /// # Errors
-    /// `PolicyViolation` where there are too many.
-    pub fn register_controller(&self, request: &ControllerRegistrationRequest) -> Decision<Result<(), Refused>> {
-        let mut draft = self.draft();
-        let controllers = draft.image.controllers();
-        let is_new = !controllers.contains_key(&request.controller);
-        if let Err(refused) = check_room(controllers.len() + usize::from(is_new)) {
-            return Decision::reply(Err(refused));
-        }
-        draft.push(MetadataRecord::RegisterController(RegisterControllerRecord {
-            controller_id: request.controller,
-            incarnation_id: request.incarnation,
-            zk_migration_ready: false,
-            end_points: request.listeners.clone(),
-            features: request.features.clone(),
-        }));
-        draft.atomic(Ok(()))
     }
 
     /// UnregisterBroker.

@@ -20,10 +20,11 @@ use kafka_wire_core::{StrBytes, Uuid};
 
 use super::{Ask, Handled};
 use crate::{
-    broker::{decide::DescribedQuorum, peer::METADATA_TOPIC},
+    broker::decide::DescribedQuorum,
     effect::Address,
     error::ErrorCode,
     ids::BrokerId,
+    log::layout::METADATA_TOPIC,
     quorum::DescribedReplica,
     time::{Instant, Now},
     turn::Turn,

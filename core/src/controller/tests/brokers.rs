@@ -146,13 +146,14 @@ fn an_offline_directory_takes_its_replicas_out_of_sync() {
     cluster.join(2);
     let topic = cluster.assigned("t", &[&[1, 2], &[1, 2]]);
     assert_eq!(cluster.partition(topic, 0).directories, [DirectoryId::UNASSIGNED, DirectoryId(uuid(2))]);
-    let epoch = cluster.image().broker(BrokerId(1)).unwrap().epoch;
-    let place = |partition, directory| DirectoryAssignment { id: TopicPartition { topic, partition }, directory };
-    let told = [place(0, two[0]), place(1, two[1]), place(7, two[1])];
-    let decision = cluster.controller.assign_directories(BrokerId(1), epoch, &told);
-    let (_, reply) = cluster.carry_out(decision);
-    assert_eq!(reply, Ok(vec![Ok(()), Ok(()), Err(ErrorCode::UnknownTopicOrPartition)]));
-    assert_eq!(cluster.partition(topic, 1).directories[0], two[1]);
+    let mut draft = cluster.controller.draft();
+    for (partition, directory) in (0..).zip(&two) {
+        let mut edit = draft.edit(TopicPartition { topic, partition }).unwrap();
+        edit.place(BrokerId(1), *directory);
+        draft.carry_out(edit);
+    }
+    let decision = draft.decision(());
+    cluster.carry_out(decision);
 
     let heartbeat = Heartbeat { offline_directories: vec![two[1]], ..cluster.alive(1) };
     cluster.heartbeat(&heartbeat);
