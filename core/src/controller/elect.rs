@@ -111,6 +111,7 @@ impl Draft<'_> {
 
     pub fn elect_leaderless(&mut self) {
         for id in self.partitions_where(|(_, partition)| partition.leader.is_none()) {
+            self.move_if_all_lost(id);
             if let Some(edit) = self.edit(id) {
                 self.carry_out(edit);
             }

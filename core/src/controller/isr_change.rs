@@ -3,6 +3,7 @@
 use super::{
     Controller, Decision,
     catalog::Refused,
+    directories::moved,
     heartbeats::check_broker_epoch,
     image::{Image, PartitionRegistration},
 };
@@ -76,20 +77,6 @@ fn check(image: &Image, broker: BrokerId, proposal: &IsrProposal) -> Result<(), 
     }
     let is_eligible = proposal.in_sync.iter().all(|replica| is_eligible(image, *replica));
     if is_eligible { Ok(()) } else { Err(ErrorCode::IneligibleReplica) }
-}
-
-/// Who is in sync on another disk than the one it is thought to be on. Thought to be there, it could never lead.
-///
-/// Differs from Kafka, whose brokers say themselves on which disk a replica is (AssignReplicasToDirs).
-/// Only in sync, because an empty disk is not to lead as the last known.
-fn moved(image: &Image, partition: &PartitionRegistration, in_sync: &[BrokerId]) -> Vec<(BrokerId, DirectoryId)> {
-    let moved_to = |replica: &BrokerId| match (image.broker(*replica)?, partition.directory(*replica)?) {
-        (broker, before) if !broker.has_online(before) && broker.directories.len() == 1 => {
-            Some((*replica, broker.default_directory()))
-        }
-        _ => None,
-    };
-    in_sync.iter().filter_map(moved_to).collect()
 }
 
 /// B08: a replica whose broker is fenced, leaves, or is another run than the one that was seen is not in sync.

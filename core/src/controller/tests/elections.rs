@@ -130,6 +130,24 @@ fn a_replica_on_a_new_disk_may_lead_once_it_is_in_sync() {
 }
 
 #[test]
+fn an_empty_disk_leads_only_once_no_replica_has_its_old_one() {
+    let mut cluster = Cluster::of(2);
+    let topic = cluster.assigned("t", &[&[1, 2]]);
+    cluster.fence(2);
+    cluster.fence(1);
+    cluster.wait(10_000);
+    let mut leader_after_new_disk = |id, disk| {
+        let (incarnation, directories) = (IncarnationId(uuid(disk)), vec![DirectoryId(uuid(disk))]);
+        let request = BrokerRegistrationRequest { incarnation, directories, previous_epoch: Some(-1), ..broker(id) };
+        cluster.register(&request).unwrap();
+        cluster.unfence(id);
+        cluster.state(topic, 0).0
+    };
+    assert_eq!(leader_after_new_disk(1, 21), None, "2 has records");
+    assert_eq!(leader_after_new_disk(2, 22), Some(1));
+}
+
+#[test]
 fn nobody_leads_uncleanly_unless_the_topic_allows_it() {
     let mut cluster = Cluster::of(2);
     let topic = cluster.assigned("t", &[&[1, 2]]);

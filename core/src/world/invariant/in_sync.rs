@@ -4,7 +4,7 @@
 use super::{Checked, ghost::log_in};
 use crate::{
     config::topic::{OFFSETS_TOPIC, TRANSACTIONS_TOPIC},
-    controller::Image,
+    controller::{Image, image::PartitionRegistration},
     ids::*,
     replica::Partition,
     sorted::SortedSet,
@@ -77,13 +77,13 @@ pub(super) fn is_coordinator_lost(servers: &[Server]) -> bool {
     let Some(image) = controller(servers) else { return false };
     let topics = [OFFSETS_TOPIC, TRANSACTIONS_TOPIC].into_iter().filter_map(|name| image.topic_named(name));
     topics.flat_map(|topic| topic.partitions().values()).any(|decided| {
-        let has_another_disk = |last: &BrokerId| {
-            image.broker(*last).is_some_and(|broker| !broker.has_online(decided.directory(*last).unwrap_or_default()))
-        };
-        decided.in_sync.is_empty()
-            && decided.eligible.is_empty()
-            && decided.last_known_eligible.iter().any(has_another_disk)
+        let is_last_empty = decided.last_known_eligible.iter().any(|last| has_another_disk(image, decided, *last));
+        decided.in_sync.is_empty() && decided.eligible.is_empty() && is_last_empty
     })
+}
+
+fn has_another_disk(image: &Image, decided: &PartitionRegistration, replica: BrokerId) -> bool {
+    image.broker(replica).is_some_and(|broker| !broker.has_online(decided.directory(replica).unwrap_or_default()))
 }
 
 /// L2: every partition has a leader. L4: every replica is in sync and has all there is. L6: no reassignment is half done. L9:
@@ -100,7 +100,8 @@ pub(super) fn check_settled(servers: &[Server], is_damaged: impl Fn(&Server, Top
             match decided.in_sync.iter().chain(&decided.eligible).find(is_there) {
                 Some(replica) => return Err(("L2", format!("{id:?}: nobody leads, and {replica} could: {decided:?}"))),
                 // Who had everything has lost it: somebody must say that the rest will do.
-                None => continue,
+                None if !decided.replicas.iter().all(|replica| has_another_disk(image, decided, *replica)) => continue,
+                None => return Err(("L2", format!("{id:?}: nobody leads, and no record is left to wait for"))),
             }
         };
         if !decided.adding.is_empty() || !decided.removing.is_empty() {
