@@ -28,36 +28,32 @@ impl<'a> Reader<'a> {
     /// A number of at most ten bytes.
     #[inline(always)]
     pub fn take_varlong(&mut self) -> Option<i64> {
-        self.take_bits::<64>().map(signed)
+        self.take_bits(64).map(signed)
     }
 
     /// A number of at most five bytes.
     #[inline(always)]
     pub fn take_varint(&mut self) -> Option<i32> {
-        Some(signed(self.take_bits::<32>()?) as i32)
+        Some(signed(self.take_bits(32)?) as i32)
     }
 
     /// A count or a length; a negative one is a null.
     #[inline(always)]
     pub fn take_len(&mut self) -> Option<Option<usize>> {
-        let bits = self.take_bits::<32>()?;
+        let bits = self.take_bits(32)?;
         Some((bits & 1 == 0).then_some((bits >> 1) as usize))
     }
 
-    /// At most `WIDTH` bits, seven of each byte.
+    /// At most `width` bits, seven of each byte. Nearly all numbers of a record have one byte or two.
     #[inline(always)]
-    fn take_bits<const WIDTH: u32>(&mut self) -> Option<u64> {
-        let (mut bits, mut shift) = (0, 0);
-        while shift + 7 < WIDTH {
-            let byte = self.take_byte()?;
-            bits |= u64::from(byte & 0x7f) << shift;
-            if byte < 0x80 {
-                return Some(bits);
-            }
-            shift += 7;
-        }
-        let last = self.take_byte()?;
-        (last >> (WIDTH - shift) == 0).then_some(bits | u64::from(last) << shift)
+    fn take_bits(&mut self, width: u32) -> Option<u64> {
+        let bits;
+        (bits, self.rest) = match *self.rest {
+            [only @ ..0x80, ref rest @ ..] => (u64::from(only), rest),
+            [low, high @ ..0x80, ref rest @ ..] => (u64::from(low & 0x7f) | u64::from(high) << 7, rest),
+            _ => split_bits(self.rest, width)?,
+        };
+        Some(bits)
     }
 
     /// A length and as many bytes, or a null.
@@ -68,6 +64,23 @@ impl<'a> Reader<'a> {
             None => Some(None),
         }
     }
+}
+
+/// A number of any length, and what follows it. Out of the way, so that the walk over short ones is a straight line.
+#[cold]
+#[inline(never)]
+fn split_bits(mut bytes: &[u8], width: u32) -> Option<(u64, &[u8])> {
+    let (mut bits, mut shift) = (0, 0);
+    while shift + 7 < width {
+        let byte = *bytes.split_off_first()?;
+        bits |= u64::from(byte & 0x7f) << shift;
+        if byte < 0x80 {
+            return Some((bits, bytes));
+        }
+        shift += 7;
+    }
+    let last = *bytes.split_off_first()?;
+    (last >> (width - shift) == 0).then_some((bits | u64::from(last) << shift, bytes))
 }
 
 fn signed(bits: u64) -> i64 {
