@@ -55,7 +55,7 @@ fn exception_of(error: ErrorCode) -> String {
     for word in error.name().split('_') {
         let (first, rest) = word.split_at(1);
         name += first;
-        name += &rest.to_lowercase();
+        name += &rest.to_ascii_lowercase();
     }
     if name.ends_with("Exception") { name } else { name + "Exception" }
 }
