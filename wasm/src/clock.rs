@@ -1,14 +1,27 @@
 //! The page's clocks and timers.
 
-use std::{cell::Cell, rc::Rc};
+use std::{cell::Cell, rc::Rc, time::Duration};
 
-use gloo_timers::future::TimeoutFuture;
+use gloo_timers::future::{TimeoutFuture, sleep};
 use ottla_core::{
     host::Clock,
     time::{Instant, Now, Timestamp},
 };
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::Performance;
+
+/// Of a time that the browser is given for something.
+const PARTS: u32 = 10;
+
+/// Ends when the browser has had so much time for what it was asked.
+///
+/// It has none while it stands still, as on a laptop that is shut (W3); after that a timer is overdue and comes before the
+/// answer. So the time is waited for in parts, of which the longest standstill takes one.
+pub async fn patience(time: Duration) {
+    for _ in 0..PARTS {
+        sleep(time / PARTS).await;
+    }
+}
 
 /// `performance.now()`, whose step is 0.1 ms in Chromium and 1 ms in Firefox, and `Date.now()`. Clones are handles
 /// of the same one.

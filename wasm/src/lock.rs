@@ -9,11 +9,12 @@ use futures::{
     channel::oneshot,
     future::{Either, select},
 };
-use gloo_timers::future::sleep;
 use js_sys::{Function, Promise};
 use wasm_bindgen::{JsCast, JsValue, prelude::*};
 use wasm_bindgen_futures::{JsFuture, spawn_local};
 use web_sys::AbortController;
+
+use crate::clock;
 
 #[wasm_bindgen]
 extern "C" {
@@ -64,7 +65,7 @@ impl WebLock {
             let _ = JsFuture::from(held).await;
             drop(callback);
         });
-        match select(is_granted, pin!(sleep(patience))).await {
+        match select(is_granted, pin!(clock::patience(patience))).await {
             Either::Left((granted, _)) => Ok(granted.ok()),
             Either::Right(((), is_granted)) => {
                 controller.abort();

@@ -4,7 +4,6 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use futures::future::{Either, select};
-use gloo_timers::future::sleep;
 use js_sys::Uint8Array;
 use ottla_core::effect::{Outcome, StorageError, StorageErrorKind, WriteOp};
 use wasm_bindgen::{JsCast, JsValue};
@@ -17,6 +16,7 @@ use super::{
     load::{chunk_key, range_of},
     storage_error,
 };
+use crate::clock::patience;
 
 /// A transaction that has not ended by then is not waited for: nobody knows what will become of it.
 const PATIENCE: Duration = Duration::from_secs(30);
@@ -65,7 +65,7 @@ impl Inner {
             }
         };
         let written = std::pin::pin!(written);
-        match select(written, std::pin::pin!(sleep(PATIENCE))).await {
+        match select(written, std::pin::pin!(patience(PATIENCE))).await {
             Either::Left((result, _)) => result,
             Either::Right(_) => Err(StorageError {
                 outcome: Outcome::Unknown,

@@ -3,7 +3,6 @@
 use std::{cell::Cell, pin::pin, rc::Rc, time::Duration};
 
 use futures::future::{Either, select};
-use gloo_timers::future::sleep;
 use ottla_core::effect::{Outcome, StorageError, StorageErrorKind};
 use wasm_bindgen::{
     JsCast, JsValue,
@@ -12,6 +11,7 @@ use wasm_bindgen::{
 use web_sys::{Event, IdbDatabase, IdbFactory, IdbOpenDbRequest, IdbTransaction};
 
 use super::{CHUNKS, Durability, NAMES, event::First, storage_error};
+use crate::clock::patience;
 
 /// Of what the stores hold. A database of a later version is refused in words; an older one would be upgraded here.
 const FORMAT_VERSION: u32 = 1;
@@ -152,11 +152,10 @@ async fn ended(request: &IdbOpenDbRequest) -> Result<JsValue, StorageError> {
     let settled = pin!(First::of(request, &["success", "error"]).happened());
     let blocked = pin!(async {
         blocked.happened().await;
-        sleep(BLOCKED_PATIENCE).await;
+        patience(BLOCKED_PATIENCE).await;
     });
-    let silence = pin!(sleep(PATIENCE));
-    let patience = select(blocked, silence);
-    match select(settled, patience).await {
+    let silence = pin!(patience(PATIENCE));
+    match select(settled, select(blocked, silence)).await {
         Either::Left((event, _)) if event == "success" => {
             request.result().map_err(|why| storage_error(Outcome::Definite, &why))
         }

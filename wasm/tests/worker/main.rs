@@ -3,6 +3,7 @@
 #![cfg(target_arch = "wasm32")]
 
 mod channel;
+mod clock;
 mod cluster;
 mod digest;
 mod failures;

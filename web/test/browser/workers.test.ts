@@ -7,6 +7,7 @@ import { afterEach, describe, expect, test } from 'vitest';
 import { violations } from './drive/axe.js';
 import { BROWSERS } from './drive/browsers.js';
 import { PAGE } from './drive/built.js';
+import type { Chromium } from './drive/chromium.js';
 import { eachTab, type Site } from './drive/site.js';
 import type { Tab } from './drive/tab.js';
 import { startLoad } from './page/load.js';
@@ -194,6 +195,37 @@ describe.each(BROWSERS)('in %s', (browserName, startBrowser) => {
         expect(found.records).toBeGreaterThan((KILLS * EVERY) / 2);
       },
     );
+
+    // Longer than a broker's session, and with `--full` than a commit is waited for.
+    const STILL = IS_FULL ? 35_000 : 3_000;
+
+    // W3.
+    test(`a browser that stands still for ${STILL / 1000} s goes on where it was`, async () => {
+      await tab.look(`${LOAD}
+        await newTopic();
+        globalThis.book = openBook();
+        globalThis.load = startLoad(first, book, 100);
+        globalThis.troubles = new Set();
+        // So that commits are under way whenever it comes.
+        globalThis.writers = [0, 1, 2].map(async partition => {
+          while (!globalThis.isOver) await book.send(first, partition, 1).catch(({ code }) => troubles.add(code));
+        });
+        await load.inSync(3);
+        await rest(300);`);
+      await (site.browser as Chromium).standStill(STILL);
+      const found = await tab.look<object>(`${PRELUDE}
+        await rest(1_000);
+        globalThis.isOver = true;
+        await Promise.all([load.stop(), ...writers]);
+        for (const partition of [0, 1, 2]) await book.send(first, partition, 1);
+        await load.inSync(3);
+        return {
+          hasStorageFailed: [...troubles, ...Object.keys(load.refused)].includes('KAFKA_STORAGE_ERROR'),
+          missing: await book.missing(first),
+          unclean: await load.unclean(),
+        };`);
+      expect(found).toEqual({ hasStorageFailed: false, missing: [], unclean: [] });
+    });
 
     const CLOSES = IS_FULL ? 20 : 2;
 

@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
 import { chromium, type BrowserContext, type CDPSession, type Page } from 'playwright-core';
 import { Tab, type Driver } from './tab.js';
 
@@ -27,6 +28,8 @@ export interface Browser {
 export interface Chromium extends Browser {
   /** What its developer tools see of the newest tab. */
   tools(): Promise<CDPSession>;
+  /** All of its processes stand still for so long, while their clocks go on. */
+  standStill(millis: number): Promise<void>;
 }
 
 /** A Chromium with a profile of its own on disk: its default contexts keep IndexedDB in memory. */
@@ -46,11 +49,22 @@ export async function startChromium(scheme: 'light' | 'dark' = 'light'): Promise
     downloads,
     tab: async () => openTab(context, downloads),
     tools: async () => context.newCDPSession(context.pages().at(-1)!),
+    standStill: millis => standStill(context, millis),
     close: async () => {
       await context.close();
       for (const folder of [profile, downloads]) rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
     },
   };
+}
+
+async function standStill(context: BrowserContext, millis: number): Promise<void> {
+  const tools = await context.browser()!.newBrowserCDPSession();
+  const { processInfo } = await tools.send('SystemInfo.getProcessInfo');
+  // The others are in its group.
+  const group = -processInfo.find(({ type }) => type === 'browser')!.id;
+  process.kill(group, 'SIGSTOP');
+  await setTimeout(millis);
+  process.kill(group, 'SIGCONT');
 }
 
 async function openTab(context: BrowserContext, downloads: string): Promise<Tab> {
