@@ -293,6 +293,8 @@ impl Topics {
             vec![("cleanup.policy", "compact".to_owned()), ("segment.bytes", segment_bytes.to_string())];
         if name == TRANSACTIONS_TOPIC {
             overrides.push(("min.insync.replicas", config.transactions_min_in_sync.to_string()));
+            // Whatever other topics may lose: a decision that was told must not be forgotten.
+            overrides.push(("unclean.leader.election.enable", "false".to_owned()));
         }
         let overrides = overrides.into_iter().map(|(name, value)| (name.to_owned(), value)).collect();
         let brokers = self.catalog.told_brokers().iter().filter(|broker| !broker.is_fenced).count() as i16;

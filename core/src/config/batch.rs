@@ -1,6 +1,6 @@
 //! How batches are written: the words that a topic's configs share with a batch's header.
 
-use super::value::{Kind, Value};
+use super::value::{Kind, Value, items};
 
 /// The codec of one batch (attributes, bits 0–2).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, PartialOrd, Ord)]
@@ -62,7 +62,7 @@ pub enum TimestampType {
 impl Value for CompressionType {
     const KIND: Kind = Kind::String;
     fn parse(text: &str) -> Result<Self, String> {
-        Ok(match text {
+        Ok(match text.trim() {
             "producer" => Self::Producer,
             "uncompressed" => Self::Fixed(Compression::None),
             "gzip" => Self::Fixed(Compression::Gzip),
@@ -89,7 +89,7 @@ impl Value for CleanupPolicy {
     const KIND: Kind = Kind::List;
     fn parse(text: &str) -> Result<Self, String> {
         let mut policy = Self { is_deleted: false, is_compacted: false };
-        for word in text.split(',').map(str::trim).filter(|word| !word.is_empty()) {
+        for word in items(text) {
             match word {
                 "delete" => policy.is_deleted = true,
                 "compact" => policy.is_compacted = true,
@@ -112,7 +112,7 @@ impl Value for CleanupPolicy {
 impl Value for TimestampType {
     const KIND: Kind = Kind::String;
     fn parse(text: &str) -> Result<Self, String> {
-        match text {
+        match text.trim() {
             "CreateTime" => Ok(Self::CreateTime),
             "LogAppendTime" => Ok(Self::LogAppendTime),
             _ => Err("String must be one of: CreateTime, LogAppendTime".to_owned()),

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use super::value::{Kind, Value};
+use super::value::{Kind, Value, items};
 use crate::{
     ids::{BrokerId, PartitionIndex},
     sorted::SortedSet,
@@ -36,8 +36,7 @@ impl Value for ThrottledReplicas {
             let parsed = (partition.parse().ok()?, BrokerId(replica.parse().ok()?));
             (is_number(partition) && is_number(replica)).then_some(parsed)
         };
-        let words = text.split(',').map(str::trim).filter(|word| !word.is_empty());
-        let replicas: Option<SortedSet<_>> = words.map(replica).collect();
+        let replicas: Option<SortedSet<_>> = items(text).map(replica).collect();
         replicas.map(|replicas| Self::Some(Arc::new(replicas))).ok_or_else(|| {
             "must be the literal '*' or a list of replicas in the following format: \
              [partitionId]:[brokerId],[partitionId]:[brokerId],..."

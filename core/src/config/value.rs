@@ -2,6 +2,8 @@
 
 use std::time::Duration;
 
+use crate::sorted::SortedSet;
+
 /// The kinds DescribeConfigs knows (`DescribeConfigsResponse.ConfigType`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Kind {
@@ -12,6 +14,28 @@ pub enum Kind {
     Long = 5,
     Double = 6,
     List = 7,
+}
+
+impl Kind {
+    /// A value of this kind as it is told, however it was written (`ConfigDef.convertToString`).
+    pub fn normal(self, text: &str) -> String {
+        let printed = match self {
+            Self::Boolean => bool::parse(text).map(|value| value.print()),
+            Self::Int | Self::Short | Self::Long => i64::parse(text).map(|value| value.print()),
+            Self::Double => Ratio::parse(text).map(|value| value.print()),
+            Self::String => Ok(text.trim().to_owned()),
+            Self::List => {
+                let mut met = SortedSet::new();
+                Ok(items(text).filter(|item| met.insert(*item)).collect::<Vec<_>>().join(","))
+            }
+        };
+        printed.unwrap_or_else(|_| text.to_owned())
+    }
+}
+
+/// Of a `Kind::List`.
+pub fn items(text: &str) -> impl Iterator<Item = &str> {
+    text.split(',').map(str::trim).filter(|item| !item.is_empty())
 }
 
 /// A type that stands in a table. What is wrong with a text is said in Kafka's words (`ConfigDef`).

@@ -6,7 +6,7 @@ use super::{
     Controller, Decision,
     catalog::{
         ConfigEdit, ConfigOperation, Refused, check_topic_name,
-        configs::{edited, refused},
+        configs::{edited_broker, edited_topic},
     },
     draft::Draft,
     features::ELIGIBLE_LEADER_REPLICAS,
@@ -14,7 +14,6 @@ use super::{
     rules::MIN_IN_SYNC,
 };
 use crate::{
-    config::{BrokerConfig, TopicConfig},
     error::ErrorCode,
     ids::BrokerId,
     record::internal::metadata::{ClearElrRecord, ConfigRecord, MetadataRecord},
@@ -97,10 +96,7 @@ impl Draft<'_> {
             let why = format!("The topic '{topic}' does not exist.");
             return Err(Refused::new(ErrorCode::UnknownTopicOrPartition, why));
         }
-        let wanted = edited(current, edits, "topic", |name| TopicConfig::row(name).map(|row| row.kind))?;
-        let values = wanted.iter().map(|(name, value)| (name.as_str(), value.as_str()));
-        checked_topic_config(self.rules.topic_default(&self.image), values)?;
-        Ok(wanted)
+        edited_topic(self.rules.topic_default(&self.image), current, edits)
     }
 
     fn edited_broker(
@@ -110,20 +106,7 @@ impl Draft<'_> {
         edits: &[ConfigEdit],
     ) -> Result<SortedMap<String, String>, Refused> {
         self.check_broker(&resource.name)?;
-        let is_fixed = |edit: &&ConfigEdit| {
-            edit.operation != ConfigOperation::Delete && BrokerConfig::row(&edit.name).is_some_and(|row| !row.dynamic)
-        };
-        if let Some(edit) = edits.iter().find(is_fixed) {
-            let why = format!("Cannot update these configs dynamically: [{}]", edit.name);
-            return Err(Refused::new(ErrorCode::InvalidRequest, why));
-        }
-        let wanted = edited(current, edits, "broker", |name| BrokerConfig::row(name).map(|row| row.kind))?;
-        let mut config = self.rules.options.config.clone();
-        for (name, value) in &wanted {
-            // Kafka has one code for a topic's bad value and another for a broker's.
-            let of_broker = |why| Refused { error: ErrorCode::InvalidRequest, ..refused("broker", value, why) };
-            config.set(name, value).map_err(of_broker)?;
-        }
+        let wanted = edited_broker(&self.rules.options.config, current, edits)?;
         self.check_min_in_sync(resource, edits)?;
         Ok(wanted)
     }
@@ -188,19 +171,4 @@ impl Draft<'_> {
 fn own_values(image: &Image, resource: &ConfigResource) -> SortedMap<String, String> {
     let values = image.configs().get(resource).into_iter().flatten();
     values.map(|(name, value)| (name.to_string(), value.to_string())).collect()
-}
-
-/// What a topic with these configs of its own goes by.
-///
-/// # Errors
-/// `InvalidConfig` for a name that is not known, and for a value that it does not take.
-pub(super) fn checked_topic_config<'a>(
-    default: TopicConfig,
-    values: impl Iterator<Item = (&'a str, &'a str)>,
-) -> Result<TopicConfig, Refused> {
-    let mut config = default;
-    for (name, value) in values {
-        config.set(name, value).map_err(|why| refused("topic", value, why))?;
-    }
-    Ok(config)
 }

@@ -4,8 +4,7 @@ use std::sync::Arc;
 
 use super::{
     Controller, Decision,
-    catalog::{NewTopic, Refused, check_topic_name},
-    configs::checked_topic_config,
+    catalog::{NewTopic, Refused, check_topic_name, configs::checked_topic_config},
     draft::Draft,
     image::{PartitionRegistration, Topics},
     partitions::{check_assignment, check_numbered, new_partition},
@@ -66,8 +65,7 @@ impl Draft<'_> {
     fn create_topic(&mut self, rng: &mut Rng, new: &NewTopic) -> Result<CreatedTopic, Refused> {
         check_topic_name(&new.name)?;
         check_name_is_free(self.image.topics(), &new.name)?;
-        let overrides = || new.overrides.iter().map(|(name, value)| (name.as_str(), value.as_str()));
-        let config = checked_topic_config(self.rules.topic_default(&self.image), overrides())?;
+        let config = checked_topic_config(self.rules.topic_default(&self.image), &new.overrides)?;
         let partitions = self.planned(rng, new)?;
         self.check_room(1, partitions.len() as i32)?;
         self.check_batch(1 + new.overrides.len() + partitions.len())?;
@@ -80,12 +78,12 @@ impl Draft<'_> {
         };
         let name: Arc<str> = new.name.as_str().into();
         self.push(MetadataRecord::Topic(TopicRecord { name: Arc::clone(&name), topic_id: id }));
-        for (config, value) in overrides() {
+        for (config, value) in &new.overrides {
             self.push(MetadataRecord::Config(ConfigRecord {
                 resource_type: super::image::ResourceKind::Topic as i8,
                 resource_name: Arc::clone(&name),
-                name: config.into(),
-                value: Some(value.into()),
+                name: config.as_str().into(),
+                value: Some(value.as_str().into()),
             }));
         }
         for (index, partition) in (0..).zip(partitions) {

@@ -8,14 +8,12 @@ use super::{
 };
 use crate::{
     ids::Offset,
-    record::{Batch, BatchHeader, TimestampType},
+    record::{Batch, BatchHeader, DECOMPRESSED_BYTES_MAX, TimestampType},
     time::Timestamp,
 };
 
 /// Bytes searched by one load.
 const SEARCH_BYTES: u32 = 256 * 1024;
-/// Bytes a batch may decompress to when it is searched.
-const DECOMPRESSED_BYTES_MAX: usize = 64 * 1024 * 1024;
 
 impl Log {
     /// The first record from the log's start on whose timestamp is at or after `at_or_after`.

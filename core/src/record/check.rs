@@ -6,7 +6,7 @@ use crate::{ids::Offset, time::Timestamp};
 /// How much a batch may cost.
 #[derive(Clone, Copy, Debug)]
 pub struct BatchLimits {
-    /// Bytes after decompression: min(100 × the batch's size, 64 MiB) in a broker.
+    /// Bytes after decompression: `DECOMPRESSED_BYTES_MAX` in a broker.
     pub decompressed_bytes_max: usize,
     /// What `message.timestamp.before.max.ms` and `.after.max.ms` allow, as absolute bounds.
     pub timestamp_min: Timestamp,

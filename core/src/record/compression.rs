@@ -10,6 +10,9 @@ mod zstd;
 use super::BatchError;
 use crate::config::batch::Compression;
 
+/// What the records of a batch may be for a broker to take them, however small the batch: padded ones shrink a thousand times.
+pub const DECOMPRESSED_BYTES_MAX: usize = 64 * 1024 * 1024;
+
 impl Compression {
     pub fn compress(self, bytes: &[u8]) -> Vec<u8> {
         match self {

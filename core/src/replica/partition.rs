@@ -397,7 +397,8 @@ impl Partition {
     /// Raises the log's start to `before` (-1: the high watermark) and drops whole segments below it. Gives the new start.
     ///
     /// # Errors
-    /// `OffsetOutOfRange` above the high watermark or below -1; `KafkaStorageError` while the dir is offline.
+    /// `OffsetOutOfRange` above the high watermark or below -1; `PolicyViolation` where compaction alone takes records;
+    /// `KafkaStorageError` while the dir is offline.
     pub fn delete_records(
         &mut self,
         turn: &mut Turn<'_>,
@@ -406,6 +407,9 @@ impl Partition {
     ) -> Result<Offset, ErrorCode> {
         if matches!(dir.state(), DirState::Offline(_)) {
             return Err(ErrorCode::KafkaStorageError);
+        }
+        if self.config.cleanup_policy.is_compacted && !self.config.cleanup_policy.is_deleted {
+            return Err(ErrorCode::PolicyViolation);
         }
         let before = if before == -1 { self.high_watermark } else { before };
         if before < 0 || before > self.high_watermark {

@@ -76,12 +76,20 @@ impl Partition {
         if matches!(dir.state(), DirState::Offline(_)) {
             return Err(ErrorCode::KafkaStorageError);
         }
-        let below = match sight {
+        self.log.read(from, self.end_of(sight), bytes_max, at_least_one)
+    }
+
+    /// Whether a read of `bytes` from memory leaves something behind.
+    pub fn has_more_than(&self, bytes: u32, from: Offset, sight: Sight) -> bool {
+        self.log.has_more_than(bytes, from, self.end_of(sight))
+    }
+
+    fn end_of(&self, sight: Sight) -> Offset {
+        match sight {
             Sight::All => self.log.log_end_offset(),
             Sight::Uncommitted => self.high_watermark,
             Sight::Committed => self.last_stable_offset(),
-        };
-        self.log.read(from, below, bytes_max, at_least_one)
+        }
     }
 
     /// Whether a reader that knows this can be told nothing more until something happens here.

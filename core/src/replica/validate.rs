@@ -3,11 +3,6 @@
 use super::AppendRefused;
 use crate::{config::TopicConfig, error::ErrorCode, record::*, time::Timestamp};
 
-/// Bytes that a batch may decompress to, however large it is itself.
-const DECOMPRESSED_BYTES_MAX: usize = 64 * 1024 * 1024;
-/// How much a codec may have saved.
-const COMPRESSION_RATIO_MAX: usize = 100;
-
 /// A batch as it will be kept, and when it was stamped if the topic wants that.
 #[derive(Debug)]
 pub(super) struct Valid {
@@ -28,8 +23,7 @@ pub(super) fn validate(
         let message = format!("The base offset of the record batch should be 0, but it is {}", header.base_offset);
         return Err(refused(ErrorCode::InvalidRecord, message));
     }
-    let limits = limits(&batch, config, now);
-    let checked = batch.check(&limits).map_err(refused_batch)?;
+    let checked = batch.check(&limits(config, now)).map_err(refused_batch)?;
     if let Some(index) = checked.keyless.filter(|_| config.cleanup_policy.is_compacted) {
         let why = "Compacted topic cannot accept message without key";
         let message = Some(format!("{why} in topic partition {partition}."));
@@ -38,7 +32,7 @@ pub(super) fn validate(
     if let CompressionType::Fixed(codec) = config.compression_type
         && header.compression() != Ok(codec)
     {
-        batch = compress_again(&batch, codec, limits.decompressed_bytes_max)?;
+        batch = compress_again(&batch, codec)?;
         check_size(&batch, config)?;
     }
     match config.timestamp_type {
@@ -62,24 +56,23 @@ fn check_size(batch: &Batch, config: &TopicConfig) -> Result<(), AppendRefused> 
     Ok(())
 }
 
-fn limits(batch: &Batch, config: &TopicConfig, now: Timestamp) -> BatchLimits {
-    let decompressed_bytes_max = (batch.size() * COMPRESSION_RATIO_MAX).min(DECOMPRESSED_BYTES_MAX);
+fn limits(config: &TopicConfig, now: Timestamp) -> BatchLimits {
     let millis = |span: std::time::Duration| i64::try_from(span.as_millis()).unwrap_or(i64::MAX);
     match config.timestamp_type {
         TimestampType::CreateTime => BatchLimits {
-            decompressed_bytes_max,
+            decompressed_bytes_max: DECOMPRESSED_BYTES_MAX,
             timestamp_min: Timestamp(now.0.saturating_sub(millis(config.timestamp_before_max))),
             timestamp_max: Timestamp(now.0.saturating_add(millis(config.timestamp_after_max))),
         },
         // The producer's times are overwritten, whatever they are.
-        TimestampType::LogAppendTime => BatchLimits::any_time(decompressed_bytes_max),
+        TimestampType::LogAppendTime => BatchLimits::any_time(DECOMPRESSED_BYTES_MAX),
     }
 }
 
-fn compress_again(batch: &Batch, codec: Compression, bytes_max: usize) -> Result<Batch, AppendRefused> {
+fn compress_again(batch: &Batch, codec: Compression) -> Result<Batch, AppendRefused> {
     let header = batch.header();
     let mut builder = BatchBuilder::new(codec);
-    for record in batch.records(bytes_max).map_err(refused_batch)? {
+    for record in batch.records(DECOMPRESSED_BYTES_MAX).map_err(refused_batch)? {
         let record = record.map_err(refused_batch)?;
         builder.append(record.timestamp, record.key.as_deref(), record.value.as_deref(), &record.headers);
     }

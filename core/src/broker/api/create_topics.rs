@@ -11,6 +11,9 @@
 //! Differs from Kafka
 //! - With `validate_only` there is no id; Kafka tells one that nobody will have.
 //! - `segment.bytes` may be as small as 1; Kafka wants 1 MiB.
+//! - A config that Ottla does not honour (`flush.ms`, `segment.index.bytes`, those of tiered storage …) is INVALID_CONFIG.
+//! - A cluster tells every config that was not asked for as a default, wherever its value was set.
+//! - With a timeout of 0 the topic is created all the same; Kafka creates nothing.
 //! - Of two new names that make the same metric the second is refused in one request too.
 //! - A cluster holds 4,000 topics and 10,000 partitions at most; beyond them it is POLICY_VIOLATION.
 
@@ -112,20 +115,27 @@ impl Topics {
         result.replication_factor = 1;
         // Its default is empty text, which would be a message.
         result.error_message = None;
-        result.configs = Some(self.created_configs(&topic));
+        result.configs = Some(told_configs(asked, &topic.config, |name| topic_source(&self.catalog, &topic, name)));
         result
     }
+}
 
-    fn created_configs(&self, topic: &Topic) -> Vec<CreatableTopicConfigs> {
-        let told = TopicConfig::ROWS.iter().map(|row| {
-            let mut config = CreatableTopicConfigs::default();
-            config.name = StrBytes::from(row.name);
-            config.value = topic.config.get(row.name).map(StrBytes::from);
-            config.config_source = topic_source(&self.catalog, topic, row.name) as i8;
-            config
-        });
-        told.collect()
-    }
+/// Those that were asked for are told as they were written.
+fn told_configs(
+    asked: &CreatableTopic,
+    config: &TopicConfig,
+    source: impl Fn(&'static str) -> ConfigSource,
+) -> Vec<CreatableTopicConfigs> {
+    let told = TopicConfig::ROWS.iter().map(|row| {
+        let (value, source) = match asked.configs.iter().rfind(|own| &*own.name == row.name) {
+            Some(own) => (own.value.clone(), ConfigSource::DynamicTopic),
+            None => (config.get(row.name).map(StrBytes::from), source(row.name)),
+        };
+        let mut told = CreatableTopicConfigs::default();
+        (told.name, told.value, told.config_source) = (StrBytes::from(row.name), value, source as i8);
+        told
+    });
+    told.collect()
 }
 
 /// What the controller decides. Topics that cannot be asked for at all are refused beside those that it creates.
@@ -184,15 +194,7 @@ fn decided_result(
     result.topic_id = if validate_only { Uuid::ZERO } else { Uuid::from_bytes(created.id.0) };
     result.num_partitions = created.partitions;
     result.replication_factor = created.replication_factor;
-    let is_own = |name: &str| asked.configs.iter().any(|config| &*config.name == name);
-    let told = TopicConfig::ROWS.iter().map(|row| {
-        let mut config = CreatableTopicConfigs::default();
-        config.name = StrBytes::from(row.name);
-        config.value = created.config.get(row.name).map(StrBytes::from);
-        config.config_source = if is_own(row.name) { ConfigSource::DynamicTopic } else { ConfigSource::Default } as i8;
-        config
-    });
-    result.configs = Some(told.collect());
+    result.configs = Some(told_configs(asked, &created.config, |_| ConfigSource::Default));
     result
 }
 

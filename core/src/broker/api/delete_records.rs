@@ -4,6 +4,7 @@
 //! - Of a partition that is named twice the last one counts.
 //! - Each partition's log begins at the asked offset from here on, or at its high watermark (-1); whole segments below it
 //!   go. Above the high watermark, or below -1, it is OFFSET_OUT_OF_RANGE; below the log's start nothing happens.
+//! - A topic that is compacted, and deletes nothing by retention, keeps its records: POLICY_VIOLATION.
 //! - The answer tells where each log begins, and waits in `wait/delete_records` until that is durable and so on every live
 //!   replica, no longer than the client's timeout.
 //!

@@ -10,6 +10,7 @@
 //!
 //! Differs from Kafka
 //! - Only configs that Ottla honours are there.
+//! - Groups, client metrics and loggers have no configs: INVALID_REQUEST.
 //! - `log.retention.ms` and `log.roll.ms` have defaults; Kafka's are null, and those in hours count.
 //! - `min.insync.replicas` is by default what it is by default: Kafka sets it for the cluster when it learns of eligible
 //!   leader replicas (KIP-966).
@@ -176,7 +177,8 @@ struct Tell {
 }
 
 impl Tell {
-    fn row<C>(&self, row: &ConfigRow<C>, layers: Layers) -> DescribeConfigsResourceResult {
+    fn row<C>(&self, row: &ConfigRow<C>, mut layers: Layers) -> DescribeConfigsResourceResult {
+        layers.iter_mut().for_each(|(.., value)| *value = row.kind.normal(value));
         let mut result = DescribeConfigsResourceResult::default();
         result.name = StrBytes::from(row.name);
         if let Some((source, _, value)) = layers.first() {

@@ -22,7 +22,8 @@ use kafka_wire_core::{StrBytes, Uuid};
 
 use super::{Ask, Handled, TOPIC_OPERATIONS, metadata::numbers};
 use crate::{
-    broker::Topics, controller::catalog::check_topic_name, error::ErrorCode, ids::*, sorted::SortedSet, turn::Turn,
+    broker::Topics, config::topic::is_internal, controller::catalog::check_topic_name, error::ErrorCode, ids::*,
+    sorted::SortedSet, turn::Turn,
 };
 
 /// Default of `max.request.partition.size.limit`.
@@ -79,6 +80,7 @@ impl Topics {
     ) -> (DescribeTopicPartitionsResponseTopic, Option<PartitionIndex>) {
         let mut told = DescribeTopicPartitionsResponseTopic::default();
         told.name = Some(StrBytes::from(name));
+        told.is_internal = is_internal(name);
         told.topic_authorized_operations = TOPIC_OPERATIONS;
         let Some(topic) = self.catalog.topic_named(name) else {
             let error =
@@ -87,7 +89,6 @@ impl Topics {
             return (told, None);
         };
         told.topic_id = Uuid::from_bytes(topic.id.0);
-        told.is_internal = topic.is_internal;
         let end = topic.partitions.min(from.saturating_add(room));
         told.partitions = (from..end).map(|index| self.described_partition(topic.id, index)).collect();
         (told, (end < topic.partitions).then_some(end))

@@ -6,6 +6,7 @@
 //!   that has any gives at least one, however large.
 //! - An offset up to the log's end is answered with nothing; below the log's start or above its end it is OFFSET_OUT_OF_RANGE.
 //! - With less than the asked bytes, and no partition in error, it waits in `wait/fetch` up to the asked time.
+//! - A partition that has more than its share of the answer counts with all of that share, though only whole batches are sent.
 //! - Batches that are not in memory are loaded first; such an answer does not wait for more.
 //! - In a session (KIP-227) only partitions with something new are told, and only those to which something happened are read.
 //! - Who does not lead the partition, or in another epoch, says who does and where that broker is (KIP-951).
@@ -27,6 +28,8 @@
 //! - A follower ahead of the log's end is told where that is, as if the logs parted there; Kafka's has to ask ListOffsets.
 //! - Kafka may cut the last batch at the size limit; here batches are whole.
 //! - Sizes below 0 are 0, and an isolation level that does not exist is 0; there Kafka is at a loss (UNKNOWN_SERVER_ERROR).
+//! - It waits for the asked bytes in an older segment too; Kafka answers at once there.
+//! - A topic of a session that was deleted is UNKNOWN_TOPIC_ID; Kafka has other errors for it, and tells each of its partitions.
 //! - Partitions are told in the order in which they were asked for; Kafka has those it does not know last.
 
 use std::time::Duration;
@@ -110,6 +113,8 @@ pub(in crate::broker) struct Found {
     /// One per asked partition, in order.
     pub partitions: Vec<FetchedPartition>,
     pub bytes: u64,
+    /// Room that stays empty because the next batch is larger. Kafka fills it with that batch's beginning, so it counts.
+    spare_bytes: u64,
     /// Some partition has something to tell that is not records.
     pub is_urgent: bool,
     /// What has to be loaded, and for which partition.
@@ -123,7 +128,7 @@ impl Found {
     pub fn is_enough_for(&self, fetching: &Fetching) -> bool {
         let asks_nothing =
             fetching.partitions.is_empty() && !matches!(fetching.context, FetchContext::Incremental { .. });
-        self.is_urgent || self.bytes >= fetching.bytes_min || asks_nothing
+        self.is_urgent || self.bytes + self.spare_bytes >= fetching.bytes_min || asks_nothing
     }
 
     /// The next partition, and what of it was read.
@@ -311,7 +316,11 @@ impl Topics {
             match self.read_partition((now, fetching), key, *position, (bytes_max, found.bytes == 0)) {
                 Ok((told, read)) => {
                     found.is_urgent |= is_urgent(position, &told);
+                    let before = found.bytes;
                     found.add(told, read);
+                    if self.is_cut_short(fetching, key, position.offset, bytes_max) {
+                        found.spare_bytes += u64::from(bytes_max).saturating_sub(found.bytes - before);
+                    }
                 }
                 Err(error) => {
                     found.is_urgent = true;
@@ -321,6 +330,12 @@ impl Topics {
             }
         }
         found
+    }
+
+    /// Whether the partition has more than there is room for. Not looked into for who is content with a single batch.
+    fn is_cut_short(&self, fetching: &Fetching, key: &FetchKey, from: Offset, room: u32) -> bool {
+        let partition = || self.partitions.get(self.located(key).ok()?);
+        fetching.bytes_min > 1 && partition().is_some_and(|found| found.has_more_than(room, from, fetching.sight()))
     }
 
     /// Why there is nothing of a partition, and who leads it, if the reader is told such things.

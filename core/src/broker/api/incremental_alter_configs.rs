@@ -3,6 +3,7 @@
 //! Behaviour
 //! - Sets, unsets, appends to and subtracts from the configs of topics and of brokers (KIP-339). All edits of one
 //!   resource are made or none; a resource that is named twice is refused.
+//! - A list that is not set is appended to, and subtracted from, as its default is.
 //! - The answer waits until storage has the change.
 //! - With `validate_only` everything is checked and nothing done.
 //!
@@ -11,6 +12,9 @@
 //!
 //! Differs from Kafka
 //! - A broker on its own takes no defaults for all brokers (the broker's empty name).
+//! - A config that Ottla does not honour (`flush.ms`, `segment.index.bytes`, those of tiered storage …) is INVALID_CONFIG.
+//! - Groups, client metrics and loggers have no configs: INVALID_REQUEST.
+//! - Segments may be as small as 1 byte, and threads any number; Kafka wants 1 MiB, and at most twice as many as before.
 //! - A config of a broker that is not known is refused; Kafka keeps whatever a broker is told.
 //! - An operation that does not exist is INVALID_REQUEST; there Kafka is at a loss (UNKNOWN_SERVER_ERROR).
 
@@ -119,6 +123,7 @@ fn check_altered_broker(catalog: &Catalog, name: &str) -> Result<(), Refused> {
     let why = match name.parse::<i32>() {
         Ok(id) if id == catalog.broker.0 => return Ok(()),
         Ok(_) => format!("Unexpected broker id, expected {}, but received {name}", catalog.broker),
+        Err(_) if name.is_empty() => "A broker on its own takes no defaults for all brokers: name it.".to_owned(),
         Err(_) => format!("Node id must be an integer, but it is: {name}"),
     };
     Err(Refused::new(ErrorCode::InvalidRequest, why))

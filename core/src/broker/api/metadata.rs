@@ -25,6 +25,7 @@ use kafka_wire_core::{StrBytes, Uuid};
 use super::{Ask, CLUSTER_OPERATIONS, Handled, TOPIC_OPERATIONS};
 use crate::{
     broker::Topics,
+    config::topic::is_internal,
     controller::{
         Change, Topic,
         catalog::{ToldBroker, check_topic_name},
@@ -99,6 +100,7 @@ impl Topics {
             let mut missing = MetadataResponseTopic::default();
             missing.name = topic.name.clone().filter(|_| id.is_zero());
             missing.topic_id = topic.topic_id;
+            missing.is_internal = id.is_zero() && is_internal(name);
             let error = match id.is_zero() {
                 true => self.create_missing(turn, name, may_create, &mut changes),
                 false => error,

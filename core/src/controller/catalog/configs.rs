@@ -4,7 +4,10 @@ use std::sync::Arc;
 
 use super::{Catalog, Change, Refused, topics::check_topic_name};
 use crate::{
-    config::{BrokerConfig, ConfigError, TopicConfig, value::Kind},
+    config::{
+        BrokerConfig, ConfigError, TopicConfig,
+        value::{Kind, items},
+    },
     error::ErrorCode,
     ids::TopicId,
     sorted::{SortedMap, SortedSet},
@@ -52,11 +55,7 @@ impl Catalog {
     }
 
     pub(super) fn topic_config(&self, overrides: &SortedMap<String, String>) -> Result<TopicConfig, Refused> {
-        let mut config = self.topic_config_default();
-        for (name, value) in overrides {
-            config.set(name, value).map_err(|why| refused("topic", value, why))?;
-        }
-        Ok(config)
+        topic_config(self.topic_config_default(), overrides)
     }
 
     /// What a topic's own configs would be after the edits. Changes nothing.
@@ -65,10 +64,7 @@ impl Catalog {
             || Refused::new(ErrorCode::UnknownTopicOrPartition, format!("The topic '{topic}' does not exist."));
         check_topic_name(topic)?;
         let topic = self.topic_named(topic).ok_or_else(unknown)?;
-        let kind = |name: &str| TopicConfig::row(name).map(|row| row.kind);
-        let overrides = edited(&topic.overrides, edits, "topic", kind)?;
-        self.topic_config(&overrides)?;
-        Ok(overrides)
+        edited_topic(self.topic_config_default(), &topic.overrides, edits)
     }
 
     pub fn configure_topic(&mut self, topic: &str, edits: &[ConfigEdit]) -> Result<Vec<Change>, Refused> {
@@ -88,17 +84,7 @@ impl Catalog {
 
     /// What the broker's own configs would be after the edits. Changes nothing.
     pub fn plan_broker_configs(&self, edits: &[ConfigEdit]) -> Result<SortedMap<String, String>, Refused> {
-        let is_fixed = |edit: &&ConfigEdit| {
-            edit.operation != ConfigOperation::Delete && BrokerConfig::row(&edit.name).is_some_and(|row| !row.dynamic)
-        };
-        if let Some(edit) = edits.iter().find(is_fixed) {
-            let why = format!("Cannot update these configs dynamically: [{}]", edit.name);
-            return Err(Refused::new(ErrorCode::InvalidRequest, why));
-        }
-        let kind = |name: &str| BrokerConfig::row(name).map(|row| row.kind);
-        let overrides = edited(&self.broker_overrides, edits, "broker", kind)?;
-        self.broker_config(&overrides)?;
-        Ok(overrides)
+        edited_broker(&self.started_config, &self.broker_overrides, edits)
     }
 
     pub fn configure_broker(&mut self, edits: &[ConfigEdit]) -> Result<Vec<Change>, Refused> {
@@ -124,22 +110,82 @@ impl Catalog {
     }
 
     pub(super) fn broker_config(&self, overrides: &SortedMap<String, String>) -> Result<BrokerConfig, Refused> {
-        let mut config = self.started_config.clone();
-        for (name, value) in overrides {
-            // Kafka has one code for a topic's bad value and another for a broker's.
-            let refused = |why| Refused { error: ErrorCode::InvalidRequest, ..refused("broker", value, why) };
-            config.set(name, value).map_err(refused)?;
-        }
-        Ok(config)
+        broker_config(&self.started_config, overrides)
     }
 }
 
-/// What was set, after the edits.
-pub(in crate::controller) fn edited(
+fn topic_config(mut config: TopicConfig, overrides: &SortedMap<String, String>) -> Result<TopicConfig, Refused> {
+    for (name, value) in overrides {
+        config.set(name, value).map_err(|why| refused("topic", value, why))?;
+    }
+    Ok(config)
+}
+
+/// What a topic would go by that is asked to have these configs of its own.
+///
+/// # Errors
+/// `InvalidConfig` for a name that is not known, a value that it does not take, and values that contradict each other.
+pub(in crate::controller) fn checked_topic_config(
+    default: TopicConfig,
+    overrides: &SortedMap<String, String>,
+) -> Result<TopicConfig, Refused> {
+    let config = topic_config(default, overrides)?;
+    let (least, most) = (config.compaction_lag_min.as_millis(), config.compaction_lag_max.as_millis());
+    if least > most {
+        let why =
+            format!("conflict topic config setting min.compaction.lag.ms ({least}) > max.compaction.lag.ms ({most})");
+        return Err(Refused::new(ErrorCode::InvalidConfig, why));
+    }
+    Ok(config)
+}
+
+fn broker_config(started: &BrokerConfig, overrides: &SortedMap<String, String>) -> Result<BrokerConfig, Refused> {
+    let mut config = started.clone();
+    for (name, value) in overrides {
+        // Kafka has one code for a topic's bad value and another for a broker's.
+        let refused = |why| Refused { error: ErrorCode::InvalidRequest, ..refused("broker", value, why) };
+        config.set(name, value).map_err(refused)?;
+    }
+    Ok(config)
+}
+
+/// A topic's own configs after the edits, if it can have them.
+pub(in crate::controller) fn edited_topic(
+    default: TopicConfig,
+    overrides: &SortedMap<String, String>,
+    edits: &[ConfigEdit],
+) -> Result<SortedMap<String, String>, Refused> {
+    let overrides =
+        edited(overrides, edits, "topic", |name| TopicConfig::row(name).map(|row| (row.kind, row.default)))?;
+    checked_topic_config(default, &overrides)?;
+    Ok(overrides)
+}
+
+/// A broker's own configs after the edits, if it can have them.
+pub(in crate::controller) fn edited_broker(
+    started: &BrokerConfig,
+    overrides: &SortedMap<String, String>,
+    edits: &[ConfigEdit],
+) -> Result<SortedMap<String, String>, Refused> {
+    let is_fixed = |edit: &&ConfigEdit| {
+        edit.operation != ConfigOperation::Delete && BrokerConfig::row(&edit.name).is_some_and(|row| !row.dynamic)
+    };
+    if let Some(edit) = edits.iter().find(is_fixed) {
+        let why = format!("Cannot update these configs dynamically: [{}]", edit.name);
+        return Err(Refused::new(ErrorCode::InvalidRequest, why));
+    }
+    let overrides =
+        edited(overrides, edits, "broker", |name| BrokerConfig::row(name).map(|row| (row.kind, row.default)))?;
+    broker_config(started, &overrides)?;
+    Ok(overrides)
+}
+
+/// What was set, after the edits. `row`: a config's kind and its default.
+fn edited(
     overrides: &SortedMap<String, String>,
     edits: &[ConfigEdit],
     of: &str,
-    kind: impl Fn(&str) -> Option<Kind>,
+    row: fn(&str) -> Option<(Kind, &'static str)>,
 ) -> Result<SortedMap<String, String>, Refused> {
     let mut edited = overrides.clone();
     let mut names = SortedSet::new();
@@ -152,39 +198,37 @@ pub(in crate::controller) fn edited(
             edited.remove(&edit.name);
             continue;
         }
-        let kind = kind(&edit.name).ok_or_else(|| refused(of, "", ConfigError::UnknownName(edit.name.clone())))?;
-        apply(&mut edited, edit, kind)?;
+        let (kind, default) =
+            row(&edit.name).ok_or_else(|| refused(of, "", ConfigError::UnknownName(edit.name.clone())))?;
+        let before = overrides.get(&edit.name).map_or(default, String::as_str);
+        edited.insert(edit.name.clone(), edit.applied_to(before, kind)?);
     }
     Ok(edited)
 }
 
-fn apply(overrides: &mut SortedMap<String, String>, edit: &ConfigEdit, kind: Kind) -> Result<(), Refused> {
-    let value = edit.value.as_ref().ok_or_else(|| {
-        Refused::new(ErrorCode::InvalidRequest, format!("Null value not supported for : {}", edit.name))
-    })?;
-    if edit.operation == ConfigOperation::Set {
-        overrides.insert(edit.name.clone(), value.trim().to_owned());
-        return Ok(());
-    }
-    if kind != Kind::List {
-        let operation = if edit.operation == ConfigOperation::Append { "APPEND" } else { "SUBTRACT" };
-        let why = format!("Can't {operation} to key {} because its type is not LIST.", edit.name);
-        return Err(Refused::new(ErrorCode::InvalidConfig, why));
-    }
-    let listed = overrides.get(&edit.name).cloned().unwrap_or_default();
-    let mut items: Vec<&str> = listed.split(',').filter(|item| !item.is_empty()).collect();
-    for item in value.split(',').filter(|item| !item.is_empty()) {
-        items.retain(|other| *other != item);
-        if edit.operation == ConfigOperation::Append {
-            items.push(item);
+impl ConfigEdit {
+    fn applied_to(&self, before: &str, kind: Kind) -> Result<String, Refused> {
+        let value = self.value.as_deref().ok_or_else(|| {
+            Refused::new(ErrorCode::InvalidRequest, format!("Null value not supported for : {}", self.name))
+        })?;
+        match (self.operation, kind) {
+            (ConfigOperation::Append, Kind::List) => Ok(kind.normal(&[before, ",", value].concat())),
+            (ConfigOperation::Subtract, Kind::List) => {
+                let gone: SortedSet<&str> = items(value).collect();
+                Ok(items(before).filter(|item| !gone.contains(item)).collect::<Vec<_>>().join(","))
+            }
+            (ConfigOperation::Append | ConfigOperation::Subtract, _) => {
+                let operation = if self.operation == ConfigOperation::Append { "APPEND" } else { "SUBTRACT" };
+                let why = format!("Can't {operation} to key {} because its type is not LIST.", self.name);
+                Err(Refused::new(ErrorCode::InvalidConfig, why))
+            }
+            _ => Ok(value.trim().to_owned()),
         }
     }
-    overrides.insert(edit.name.clone(), items.join(","));
-    Ok(())
 }
 
 /// What a client is told of a config that cannot be, in Kafka's words.
-pub(in crate::controller) fn refused(of: &str, value: &str, why: ConfigError) -> Refused {
+fn refused(of: &str, value: &str, why: ConfigError) -> Refused {
     let message = match why {
         ConfigError::UnknownName(name) => format!("Unknown {of} config name: {name}"),
         ConfigError::InvalidValue { name, why } => format!("Invalid value {value} for configuration {name}: {why}"),

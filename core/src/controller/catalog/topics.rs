@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use super::{Catalog, Change, Refused, Topic, partitions::check_assignments};
+use super::{Catalog, Change, Refused, Topic, configs::checked_topic_config, partitions::check_assignments};
 use crate::{config::topic::is_internal, error::ErrorCode, ids::*, rng::Rng, sorted::SortedMap};
 
 const NAME_BYTES_MAX: usize = 249;
@@ -48,7 +48,7 @@ impl Catalog {
     pub fn plan_topic(&self, new: &NewTopic) -> Result<Topic, Refused> {
         check_topic_name(&new.name)?;
         self.check_name_is_free(&new.name)?;
-        let config = Arc::new(self.topic_config(&new.overrides)?);
+        let config = Arc::new(checked_topic_config(self.topic_config_default(), &new.overrides)?);
         let partitions = self.planned_partitions(new)?;
         self.check_room(1, partitions)?;
         Ok(Topic {

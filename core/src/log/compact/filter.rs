@@ -4,13 +4,10 @@ use super::keys::Keys;
 use crate::{
     ids::*,
     log::Log,
-    record::{Batch, BatchError, BatchHeader, Record},
+    record::{Batch, BatchError, BatchHeader, DECOMPRESSED_BYTES_MAX, Record},
     sorted::{SortedMap, SortedSet},
     time::Timestamp,
 };
-
-/// Records of one batch are decompressed up to here, as a broker does it when it takes them.
-const BATCH_BYTES_MAX: usize = 64 * 1024 * 1024;
 
 /// What is left of a batch.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -61,7 +58,7 @@ impl Filter {
     pub fn learn(&mut self, batch: &Batch, from: Offset) -> Result<bool, BatchError> {
         let header = batch.header();
         if header.last_offset() >= from && !header.is_control() && !self.is_aborted(header) {
-            for record in batch.records(BATCH_BYTES_MAX)? {
+            for record in batch.records(DECOMPRESSED_BYTES_MAX)? {
                 let Record { offset, key, .. } = record?;
                 if offset >= from && key.is_some_and(|key| !self.keys.put(&key, offset)) {
                     self.known_to = offset;
@@ -87,7 +84,7 @@ impl Filter {
         }
         let mut kept = Vec::new();
         if !self.is_aborted(header) {
-            for record in batch.records(BATCH_BYTES_MAX)? {
+            for record in batch.records(DECOMPRESSED_BYTES_MAX)? {
                 let record = record?;
                 if self.stays(&record, header.delete_horizon()) {
                     kept.push(record);
@@ -116,7 +113,7 @@ impl Filter {
         }
         match header.delete_horizon() {
             None => {
-                let records = batch.records(BATCH_BYTES_MAX)?.collect::<Result<Vec<_>, _>>()?;
+                let records = batch.records(DECOMPRESSED_BYTES_MAX)?.collect::<Result<Vec<_>, _>>()?;
                 Ok(Left::Part(batch.with_only(&records, Some(self.horizon))?))
             }
             Some(horizon) if horizon <= self.now => Ok(Left::Nothing),

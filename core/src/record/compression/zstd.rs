@@ -1,7 +1,7 @@
-//! Zstandard. A frame that wants a larger window than any Kafka client writes is not read.
+//! Zstandard. A frame that wants a larger window than the usual levels write is too large, whatever it holds.
 
 use ruzstd::{
-    decoding::{BlockDecodingStrategy, FrameDecoder},
+    decoding::{BlockDecodingStrategy, FrameDecoder, errors::FrameDecoderError},
     encoding::{CompressionLevel, compress_to_vec},
 };
 
@@ -22,7 +22,11 @@ pub(super) fn decompress(mut bytes: &[u8], bytes_max: usize) -> Result<Vec<u8>, 
     decoder.set_max_window_size(WINDOW_BYTES_MAX);
     let mut all = Vec::new();
     while !bytes.is_empty() {
-        decoder.init(&mut bytes).map_err(|_| BatchError::Compressed)?;
+        decoder.init(&mut bytes).map_err(|why| match why {
+            // Nothing is damaged, so a producer must not send it again.
+            FrameDecoderError::WindowSizeTooBig { .. } => BatchError::TooLarge,
+            _ => BatchError::Compressed,
+        })?;
         // A block gives 128 KiB at most.
         while !decoder.is_finished() {
             let one = BlockDecodingStrategy::UptoBlocks(1);

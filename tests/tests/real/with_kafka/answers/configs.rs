@@ -13,7 +13,7 @@ use ottla_core::{
     wire::Api,
 };
 
-use super::{Both, compare, with};
+use super::{Both, compare, compare_clusters, with};
 
 const TOPIC: i8 = 2;
 const BROKER: i8 = 4;
@@ -180,6 +180,36 @@ fn configs_are_altered_or_refused() {
             }
         }
     });
+}
+
+#[test]
+fn lists_begin_as_their_default_and_values_are_told_in_one_way() {
+    let story = |name: &'static str| {
+        move |both: &mut Both| {
+            both.create(name, 1, &[]);
+            let cases: &[&[Edit<'_>]] = &[
+                &[("cleanup.policy", APPEND, Some("compact"))],
+                &[("cleanup.policy", APPEND, Some("delete"))],
+                &[("cleanup.policy", SUBTRACT, Some("delete"))],
+                &[("cleanup.policy", DELETE, None)],
+                &[("cleanup.policy", SUBTRACT, Some("compact"))],
+                &[("cleanup.policy", SET, Some("compact, delete"))],
+                &[("min.cleanable.dirty.ratio", SET, Some("0.50")), ("retention.ms", SET, Some("+007"))],
+                &[("unclean.leader.election.enable", SET, Some("True"))],
+                &[("min.compaction.lag.ms", SET, Some("1000"))],
+                &[("max.compaction.lag.ms", SET, Some("10"))],
+            ];
+            for edits in cases {
+                alter(both, 1, &altering(TOPIC, name, edits), &format!("{edits:?}"));
+                both.catch_up();
+                let mut request = describing(TOPIC, name, None);
+                request.include_synonyms = true;
+                both.ask_settled(&format!("after {edits:?}"), 4, |_| request.clone(), settle_described);
+            }
+        }
+    };
+    compare(story("with-lists"));
+    compare_clusters(story("with-lists-in-a-cluster"));
 }
 
 #[test]

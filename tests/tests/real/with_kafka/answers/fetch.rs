@@ -195,6 +195,24 @@ fn a_fetch_waits_for_its_least_bytes() {
     });
 }
 
+#[test]
+fn a_fetch_that_has_room_for_no_more_does_not_wait() {
+    compare(|both| {
+        fill(both, "no-more-room");
+        let first = both.ours.ask(12, &fetching("no-more-room", 0, 0)).answer().expect("an answer");
+        // All but the last batch fit.
+        let room = first.responses[0].partitions[0].records.as_ref().expect("records").len() as i32 - 1;
+        for (of_answer, of_partition) in [(room, 1_000_000), (1_000_000, room)] {
+            let mut request = fetching("no-more-room", 0, 0);
+            (request.min_bytes, request.max_wait_ms, request.max_bytes) = (room, 20_000, of_answer);
+            request.topics[0].partitions[0].partition_max_bytes = of_partition;
+            let begun = Instant::now();
+            fetch(both, "as many bytes as fit", 12, &request);
+            assert!(begun.elapsed() < Duration::from_secs(18), "somebody waited");
+        }
+    });
+}
+
 /// A session's number is random.
 fn settle_session(answer: &mut FetchResponse) {
     settle_fetched(answer);

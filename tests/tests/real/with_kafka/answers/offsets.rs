@@ -124,6 +124,19 @@ fn records_are_deleted() {
 }
 
 #[test]
+fn a_compacted_topic_keeps_its_records() {
+    compare(|both| {
+        for (number, policy) in ["compact", "compact,delete", ""].into_iter().enumerate() {
+            let topic = format!("shortened-by-policy-{number}");
+            both.create(&topic, 1, &[("cleanup.policy", policy)]);
+            for offset in [0, -1, 9] {
+                both.ask(&format!("{policy:?}, before {offset}"), 2, |_| deleting(&topic, 0, offset));
+            }
+        }
+    });
+}
+
+#[test]
 fn offsets_of_leader_epochs() {
     compare(|both| {
         both.create("epochs", 2, &[]);

@@ -6,7 +6,12 @@ use kafka_wire::{
     produce_request::{PartitionProduceData, TopicProduceData},
 };
 use kafka_wire_core::StrBytes;
-use ottla_core::{error::ErrorCode, wire::Api};
+use ottla_core::{
+    error::ErrorCode,
+    record::{BatchBuilder, Compression},
+    time::Timestamp,
+    wire::Api,
+};
 
 use super::{
     Both, Side, compare,
@@ -272,6 +277,18 @@ fn what_is_too_large_is_refused() {
             let records = batch_at(1, &[&vec![b'x'; len]]).bytes();
             let what = format!("a batch of {} bytes", records.len());
             produce(both, &what, 12, ("very-large", 0), &records);
+        }
+    });
+}
+
+#[test]
+fn records_are_taken_however_well_they_compress() {
+    compare(|both| {
+        both.create("padded", 1, &[]);
+        for codec in [Compression::Gzip, Compression::Snappy, Compression::Lz4, Compression::Zstd] {
+            let mut builder = BatchBuilder::new(codec);
+            builder.append(Timestamp(1_000), None, Some(&vec![b'x'; 1_000_000]), &[]);
+            produce(both, codec.name(), 12, ("padded", 0), &builder.finish(None).to_bytes());
         }
     });
 }

@@ -100,7 +100,7 @@ fn topics_are_created_with_configs() {
     compare(|both| {
         for version in Api::CreateTopics.served() {
             let name = format!("created-with-configs-{version}");
-            let configs = [("retention.ms", Some("1000")), ("compression.type", Some("zstd"))];
+            let configs = [("retention.ms", Some("01000")), ("compression.type", Some(" zstd"))];
             create(both, "configs", version, false, vec![configured(&name, &configs)]);
             for (config, value) in [
                 ("no.such.config", Some("1")),
