@@ -37,7 +37,8 @@ pub use self::{
     log_facts::LogFacts,
     message::{Answer, LogPosition, Question, Records, Said, Standing},
     metadata_log::{
-        AppendError, CommittedBatch, FoundLog, METADATA_PARTITION, MetadataLog, SnapshotRefused, Told, VoterChange,
+        AppendError, BATCH_BYTES_MAX, CommittedBatch, FoundLog, METADATA_PARTITION, MetadataLog, SnapshotRefused, Told,
+        VoterChange,
     },
     reconfigure::{Described, DescribedReplica},
     role::Role,

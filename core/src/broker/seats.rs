@@ -283,8 +283,9 @@ fn append<S: Shard>(
         base_sequence: 0,
         is_transactional: true,
     });
-    let batches =
-        batches::<RecordOf<S>>(turn, &decision.records, partition.config().message_bytes_max as usize, stamp)?;
+    // What the log would refuse is found before anything is appended.
+    let bytes_max = partition.config().message_bytes_max.min(partition.config().segment_bytes);
+    let batches = batches::<RecordOf<S>>(turn, &decision.records, bytes_max as usize, stamp)?;
     let request = request.unwrap_or_else(|| turn.next_request());
     for batch in batches {
         let appended = partition

@@ -12,7 +12,7 @@ configs! { BrokerConfig;
     /// Processors: each owns some connections and a response queue.
     network_threads: u32 = "num.network.threads", true, "3", |count| if *count >= 1 { Ok(()) } else { Err("Value must be at least 1".into()) };
     /// Handler slots: how many requests may be worked on at once.
-    io_threads: u32 = "num.io.threads", true, "8", |count| if *count >= 1 { Ok(()) } else { Err("Value must be at least 1".into()) };
+    io_threads: u32 = "num.io.threads", true, "8", |count| match count { 0 => Err("Value must be at least 1".into()), 1..=10_000 => Ok(()), _ => Err("Value must be no more than 10000".into()) };
     /// Requests that may wait in the request queue before reading stops.
     queued_requests_max: u32 = "queued.max.requests", false, "500", |count| if *count >= 1 { Ok(()) } else { Err("Value must be at least 1".into()) };
     /// Largest frame that is read.

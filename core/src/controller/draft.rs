@@ -4,7 +4,7 @@
 //! what came earlier in it: of two brokers that leave together, the second finds the leaders that the first left.
 
 use super::{Decision, catalog::Refused, image::Image, rules::Rules};
-use crate::{decider::Decided, error::ErrorCode, record::internal::metadata::MetadataRecord};
+use crate::{decider::Decided, error::ErrorCode, quorum::BATCH_BYTES_MAX, record::internal::metadata::MetadataRecord};
 
 /// Records of one request (`QuorumController.MAX_RECORDS_PER_USER_OP`).
 const RECORDS_MAX: usize = 10_000;
@@ -41,7 +41,8 @@ impl<'a> Draft<'a> {
     /// Things that are asked for one by one: each is done or refused for itself. Where they are too much for one request nothing
     /// is done, and with `is_tried` neither.
     pub fn each<T>(self, results: Vec<Result<T, Refused>>, is_tried: bool) -> Decision<Vec<Result<T, Refused>>> {
-        match self.is_too_large {
+        let bytes = || self.records.iter().map(|record| record.encode().len()).sum::<usize>();
+        match self.is_too_large || bytes() > BATCH_BYTES_MAX {
             true => Decision::reply(results.iter().map(|_| Err(too_large())).collect()),
             false if is_tried => Decision::reply(results),
             false => self.atomic(results),

@@ -75,9 +75,12 @@ impl<A> Controller<A> {
     /// UpdateFeatures: all of them or none.
     ///
     /// # Errors
-    /// `InvalidUpdateVersion`.
+    /// `InvalidUpdateVersion`; `PolicyViolation` of too many.
     pub fn update_features(&self, updates: &[FeatureUpdate], validate_only: bool) -> Decision<Result<(), Refused>> {
         let mut draft = self.draft();
+        if let Err(refused) = draft.check_batch(updates.len()) {
+            return Decision::reply(Err(refused));
+        }
         for update in updates {
             if let Err(why) = draft.update_feature(update) {
                 let why = format!("Invalid update version {} for feature {}. {why}", update.level, update.name);

@@ -64,6 +64,8 @@ impl<A> Controller<A> {
 impl Draft<'_> {
     fn create_topic(&mut self, rng: &mut Rng, new: &NewTopic) -> Result<CreatedTopic, Refused> {
         check_topic_name(&new.name)?;
+        // Before its partitions are placed, which takes long.
+        self.check_batch(1)?;
         check_name_is_free(self.image.topics(), &new.name)?;
         let config = checked_topic_config(self.rules.topic_default(&self.image), &new.overrides)?;
         let partitions = self.planned(rng, new)?;

@@ -40,8 +40,8 @@ use crate::{
     turn::Turn,
 };
 
-/// Records that one batch takes at most, and their bytes (`BatchAccumulator`, `KafkaRaftClient.MAX_BATCH_SIZE_BYTES`).
-pub const BATCH_RECORDS_MAX: usize = 10_000;
+/// Of the records of one batch (`KafkaRaftClient.MAX_BATCH_SIZE_BYTES`). Their number has no bound of its own: to fence a broker
+/// takes one for every partition of the cluster, and one more.
 pub const BATCH_BYTES_MAX: usize = 8 * 1024 * 1024;
 /// A leader takes no more while so many offsets are not committed.
 const UNCOMMITTED_MAX: Offset = 1_000_000;
@@ -228,7 +228,7 @@ impl MetadataLog {
         }
     }
 
-    /// The operator stops this member: a leader hands over.
+    /// A leader hands over: the operator stops this member, or its controller cannot go on.
     pub fn resign(&mut self, turn: &mut Turn<'_>, dir: &mut LogDir) {
         self.step(turn, dir, |quorum, scene| quorum.resign(scene));
     }
@@ -241,7 +241,7 @@ impl MetadataLog {
     pub fn append(&mut self, turn: &mut Turn<'_>, dir: &mut LogDir, records: &[Bytes]) -> Result<Offset, AppendError> {
         let epoch = self.leads().filter(|_| dir.takes_metadata()).ok_or(AppendError::NotLeader)?;
         let bytes: usize = records.iter().map(Bytes::len).sum();
-        if records.is_empty() || records.len() > BATCH_RECORDS_MAX || bytes > BATCH_BYTES_MAX {
+        if records.is_empty() || bytes > BATCH_BYTES_MAX {
             return Err(AppendError::Size);
         }
         if self.log.log_end_offset() - self.high_watermark > UNCOMMITTED_MAX {

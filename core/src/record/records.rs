@@ -63,9 +63,7 @@ impl Records {
         }
         reader.rest().is_empty().then(|| Record {
             offset: self.base_offset.saturating_add(i64::from(head.offset_delta)),
-            timestamp: self
-                .append_time
-                .unwrap_or(Timestamp(self.base_timestamp.0.saturating_add(head.timestamp_delta))),
+            timestamp: self.append_time.unwrap_or(Timestamp(self.base_timestamp.0.wrapping_add(head.timestamp_delta))),
             key,
             value,
             headers,

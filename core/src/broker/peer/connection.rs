@@ -72,7 +72,12 @@ impl Connection {
         let Some(due) = self.in_flight.front() else {
             return if self.splitter.is_inside_frame() { Err(Lost::Unreadable) } else { Ok(None) };
         };
-        let frame = self.splitter.next_frame(limits::PLAIN_FRAME_BYTES_MAX as u32).map_err(|_| Lost::Unreadable)?;
+        let bytes_max = match due.errand {
+            // A leader sends one batch however large it is, and followers have to take what it took.
+            Errand::Replicate(..) => i32::MAX as u32,
+            _ => limits::PLAIN_FRAME_BYTES_MAX as u32,
+        };
+        let frame = self.splitter.next_frame(bytes_max).map_err(|_| Lost::Unreadable)?;
         let Some(frame) = frame else { return Ok(None) };
         let answer = due.errand.split(frame).filter(|(correlation, _)| *correlation == due.correlation);
         let (_, body) = answer.ok_or(Lost::Unreadable)?;

@@ -65,6 +65,15 @@ fn what_is_too_much_for_one_request_is_refused_as_a_whole() {
 }
 
 #[test]
+fn what_no_batch_of_the_log_holds_is_refused_as_a_whole() {
+    let mut cluster = Cluster::of(1);
+    let values = overrides(&[("cleanup.policy", &"delete,".repeat(4_400))]);
+    let topic = |index| NewTopic { overrides: values.clone(), ..named(&format!("t{index}"), 1, 1) };
+    let (records, created) = cluster.create(&(0..300).map(topic).collect::<Vec<_>>());
+    assert!(records.is_empty() && created.iter().all(|result| error(result) == ErrorCode::PolicyViolation));
+}
+
+#[test]
 fn topics_that_cannot_be_are_refused_in_kafkas_words() {
     let mut cluster = Cluster::of(2);
     cluster.register(&broker(3)).unwrap();

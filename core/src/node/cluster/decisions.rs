@@ -15,6 +15,7 @@ use crate::{
     error::ErrorCode,
     ids::*,
     log::DirState,
+    quorum::AppendError,
     record::internal::metadata::MetadataRecord,
     trace::Event,
     turn::Turn,
@@ -36,15 +37,26 @@ impl Cluster {
                 let records: Vec<Bytes> = decision.records.iter().map(MetadataRecord::encode).collect();
                 match self.log.append(turn, broker.dir_mut(), &records) {
                     Ok(last) => last + 1,
-                    Err(_) => {
-                        self.fail(turn, broker, decision.reply);
-                        return self.step_down(turn, broker);
-                    }
+                    Err(why) => return self.on_not_appended(turn, broker, decision.reply, why),
                 }
             }
         };
         if let Some(due) = self.controller.on_appended(end, decision) {
             self.deliver(turn, broker, due);
+        }
+    }
+
+    fn on_not_appended(&mut self, turn: &mut Turn<'_>, broker: &mut Broker, due: Due, why: AppendError) {
+        // A client that asks for too much takes nobody's controller away.
+        let goes_on = why == AppendError::Size && matches!(due, Due::Asked(_));
+        self.fail(turn, broker, due);
+        if goes_on {
+            return;
+        }
+        self.step_down(turn, broker);
+        // Only an election makes a controller, and there is none while this node leads the quorum.
+        if why != AppendError::NotLeader {
+            self.log.resign(turn, broker.dir_mut());
         }
     }
 

@@ -13,8 +13,8 @@ use crate::{
 
 /// `metadata.log.max.record.bytes.between.snapshots`.
 pub(super) const BYTES_BETWEEN: u64 = 20 * 1024 * 1024;
-/// Records that one batch of a snapshot takes.
-const BATCH_RECORDS: usize = 1_000;
+/// A batch of a snapshot ends with the record that brings it to so many bytes.
+const BATCH_BYTES: usize = 64 * 1024;
 
 /// How far the image is, and what the log has grown by since the last snapshot.
 #[derive(Clone, Debug, Default)]
@@ -52,9 +52,36 @@ impl Cluster {
         let (end, timestamp) = (self.progress.end, self.progress.timestamp);
         self.log.begin_snapshot(turn, broker.dir_mut(), end, timestamp.0)?;
         let records: Vec<Bytes> = self.controller.image().to_records().iter().map(MetadataRecord::encode).collect();
-        for records in records.chunks(BATCH_RECORDS) {
+        for records in batches(&records) {
             self.log.add_to_snapshot(turn, broker.dir_mut(), records)?;
         }
         self.log.finish_snapshot(turn, broker.dir_mut())
+    }
+}
+
+fn batches(records: &[Bytes]) -> impl Iterator<Item = &[Bytes]> {
+    let mut bytes = 0;
+    records.chunk_by(move |last, _| {
+        bytes += last.len();
+        let has_room = bytes < BATCH_BYTES;
+        if !has_room {
+            bytes = 0;
+        }
+        has_room
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn batches_are_bounded_by_their_bytes() {
+        let lengths = |len, count| {
+            let records = vec![Bytes::from(vec![0; len]); count];
+            batches(&records).map(<[_]>::len).collect::<Vec<_>>()
+        };
+        assert_eq!(lengths(32_000, 7), [3, 3, 1]);
+        assert_eq!(lengths(10, 2_000), [2_000]);
     }
 }

@@ -6,7 +6,7 @@
 use bytes::Bytes;
 
 use super::{
-    BATCH_BYTES_MAX, BATCH_RECORDS_MAX, MetadataLog, State, Told,
+    BATCH_BYTES_MAX, MetadataLog, State, Told,
     reader::{SnapshotParser, SnapshotPart},
 };
 use crate::{
@@ -150,7 +150,7 @@ impl MetadataLog {
     ) -> Result<(), SnapshotRefused> {
         self.snapshots.writing.as_ref().filter(|writing| writing.is_own()).ok_or(SnapshotRefused::Busy)?;
         let bytes: usize = records.iter().map(Bytes::len).sum();
-        if records.is_empty() || records.len() > BATCH_RECORDS_MAX || bytes > BATCH_BYTES_MAX {
+        if records.is_empty() || bytes > BATCH_BYTES_MAX {
             return Err(SnapshotRefused::Size);
         }
         let mut builder = BatchBuilder::new(Compression::None);
