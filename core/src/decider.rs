@@ -29,8 +29,6 @@ pub trait Decided: Clone {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Decision<R, A, F = ()> {
     pub records: Vec<R>,
-    /// All of the records in one batch or none: where they do not fit in one, the decision cannot be carried out.
-    pub is_atomic: bool,
     pub reply: A,
     pub after_commit: Vec<F>,
 }
@@ -38,21 +36,17 @@ pub struct Decision<R, A, F = ()> {
 impl<R, A, F> Decision<R, A, F> {
     /// Changes nothing.
     pub fn reply(reply: A) -> Self {
-        Self { records: Vec::new(), is_atomic: false, reply, after_commit: Vec::new() }
+        Self { records: Vec::new(), reply, after_commit: Vec::new() }
     }
 
     pub fn new(records: Vec<R>, reply: A) -> Self {
         Self { records, ..Self::reply(reply) }
     }
 
-    pub fn atomic(records: Vec<R>, reply: A) -> Self {
-        Self { is_atomic: true, ..Self::new(records, reply) }
-    }
-
     /// The same with another reply: the owner puts to it who is to have it.
     pub fn map<B>(self, reply: impl FnOnce(A) -> B) -> Decision<R, B, F> {
-        let Self { records, is_atomic, after_commit, .. } = self;
-        Decision { records, is_atomic, reply: reply(self.reply), after_commit }
+        let Self { records, after_commit, .. } = self;
+        Decision { records, reply: reply(self.reply), after_commit }
     }
 }
 

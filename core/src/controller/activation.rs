@@ -27,7 +27,7 @@ impl<A> Controller<A> {
         if is_empty(image.settled()) {
             records.extend(self.first_records());
         }
-        Decision::atomic(records, ())
+        Decision::new(records, ())
     }
 
     fn first_records(&self) -> impl Iterator<Item = MetadataRecord> {

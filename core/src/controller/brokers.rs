@@ -75,7 +75,7 @@ impl<A> Controller<A> {
         }
         let epoch = record.broker_epoch;
         draft.push(MetadataRecord::RegisterBroker(record));
-        let decision = draft.atomic(Ok(epoch));
+        let decision = draft.decision(Ok(epoch));
         let next_offset = moment.next_offset + decision.records.len() as Offset - 1;
         self.heartbeats.register(request.broker, epoch, Moment { next_offset, ..moment });
         decision

@@ -45,16 +45,11 @@ impl<'a> Draft<'a> {
         match self.is_too_large || bytes() > BATCH_BYTES_MAX {
             true => Decision::reply(results.iter().map(|_| Err(too_large())).collect()),
             false if is_tried => Decision::reply(results),
-            false => self.atomic(results),
+            false => self.decision(results),
         }
     }
 
-    /// All of it or nothing.
-    pub fn atomic<A>(self, reply: A) -> Decision<A> {
-        Decision::atomic(self.records, reply)
-    }
-
-    /// Where a part of it would not be wrong without the rest.
+    /// The metadata log takes it as one batch: all of it is committed, or nothing.
     pub fn decision<A>(self, reply: A) -> Decision<A> {
         Decision::new(self.records, reply)
     }

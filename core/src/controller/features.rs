@@ -87,7 +87,7 @@ impl<A> Controller<A> {
                 return Decision::reply(Err(Refused::new(ErrorCode::InvalidUpdateVersion, why)));
             }
         }
-        if validate_only { Decision::reply(Ok(())) } else { draft.atomic(Ok(())) }
+        if validate_only { Decision::reply(Ok(())) } else { draft.decision(Ok(())) }
     }
 }
 
