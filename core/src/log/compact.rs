@@ -14,7 +14,7 @@ mod swap;
 #[cfg(test)]
 mod tests;
 
-use std::sync::Arc;
+use std::{ops::Range, sync::Arc};
 
 use bytes::Bytes;
 
@@ -70,6 +70,9 @@ struct Writing {
     count: usize,
     segment: Segment,
     file: FileName,
+    /// Where the next batch has to begin, and the last to end. Logs are dense (decision 15): recovery would refuse any other file, and
+    /// by then the segments that it was made of would be gone.
+    unread: Range<Offset>,
     /// Offsets behind what was written that nothing is left of: first, last, leader epoch.
     gap: Option<(Offset, Offset, LeaderEpoch)>,
     /// Markers that are gone.
@@ -148,6 +151,9 @@ impl Compaction {
             self.load = Some(dir.load_part(turn, segment.log_file().clone(), at, len));
             return Step::Working;
         }
+        if self.writing.as_ref().is_some_and(|writing| writing.unread.start != writing.unread.end) {
+            return self.give_up(dir, true);
+        }
         match self.writing.take() {
             None => self.end_learning(),
             Some(writing) => {
@@ -196,7 +202,9 @@ impl Compaction {
         let file: FileName = format!("{}.cleaned", segment.log_file()).into();
         // Of one that was given up.
         dir.enqueue([WriteOp::Remove { file: file.clone() }], None, false);
-        self.writing = Some(Writing { count, segment, file, gap: None, gone: Vec::new() });
+        let behind = log.segments_from(base).nth(count).unwrap_or(&log.active);
+        let unread = base..behind.base_offset();
+        self.writing = Some(Writing { count, segment, file, unread, gap: None, gone: Vec::new() });
         (self.at, self.batch_bytes) = ((0, 0), 0);
     }
 
@@ -221,6 +229,7 @@ impl Compaction {
             self.at.1 += header.size() as u64;
             let done = match &mut self.writing {
                 None => self.filter.learn(&batch, self.dirty_from),
+                Some(writing) if header.base_offset != writing.unread.start => return false,
                 Some(writing) => self.filter.left_of(&batch).map(|left| {
                     writing.take(&batch, left, &mut ops);
                     true
@@ -249,6 +258,7 @@ impl Compaction {
 impl Writing {
     fn take(&mut self, batch: &Batch, left: Left, ops: &mut Vec<WriteOp>) {
         let header = batch.header();
+        self.unread.start = header.last_offset() + 1;
         match left {
             Left::All => self.put(batch, ops),
             Left::Part(part) => self.put(&part, ops),

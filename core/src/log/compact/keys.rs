@@ -25,8 +25,12 @@ impl Keys {
             *latest = offset;
             return true;
         }
-        let Some(room) = self.room.checked_sub(ENTRY_BYTES + key.len() as u64) else { return false };
-        self.room = room;
+        let bytes = ENTRY_BYTES + key.len() as u64;
+        // The first is taken whatever it costs, or the cleaner would never get past it.
+        if bytes > self.room && !self.offsets.is_empty() {
+            return false;
+        }
+        self.room = self.room.saturating_sub(bytes);
         self.offsets.insert(key.into(), offset);
         true
     }

@@ -93,7 +93,9 @@ impl Log {
 
     /// The dir can be written: indexes that are missing are.
     pub(crate) fn resume_swap(&mut self, dir: &mut LogDir) {
-        let Some(Swap::Indexing { segments, is_queued: false }) = self.swap.take() else { return };
+        // One that is under way has to stay known: its file gets the name all the same.
+        let waiting = self.swap.take_if(|swap| matches!(swap, Swap::Indexing { is_queued: false, .. }));
+        let Some(Swap::Indexing { segments, .. }) = waiting else { return };
         remove_indexes(dir, &segments);
         self.write_indexes(dir, segments);
     }

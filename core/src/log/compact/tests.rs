@@ -118,8 +118,12 @@ impl Broker {
 
     /// `None`: power was lost, or the log was left as it is.
     fn compact(&mut self) -> Option<Offset> {
+        self.compact_with(10_000, |_| {})
+    }
+
+    fn compact_with(&mut self, key_bytes: u64, after_each_call: impl Fn(&mut Self)) -> Option<Offset> {
         let known = (self.dir.compacted_to(ID), self.log.last_stable_offset(self.log.committed_end()));
-        let mut running = Compaction::begin(&mut self.world.turn(), &self.log, &self.config, known, 10_000)?;
+        let mut running = Compaction::begin(&mut self.world.turn(), &self.log, &self.config, known, key_bytes)?;
         loop {
             let step = running.go_on(&mut self.world.turn(), &mut self.dir, &mut self.log, &self.config);
             match step {
@@ -139,6 +143,7 @@ impl Broker {
             {
                 return None;
             }
+            after_each_call(self);
         }
     }
 
@@ -335,6 +340,57 @@ fn whatever_call_fails_nothing_is_lost() {
         assert_eq!(broker.latest(), latest, "call {call}");
         broker.assert_whole();
     }
+}
+
+/// The first commit after a start resumes swaps, and on a slow disk the cleaner has begun one by then.
+#[test]
+fn a_swap_that_is_under_way_is_not_forgotten_when_swaps_are_resumed() {
+    let (mut broker, mut undisturbed) = (written(), written());
+    let to = broker.compact_with(10_000, |broker| broker.log.resume_swap(&mut broker.dir));
+    assert_eq!(to, undisturbed.compact());
+    let sizes = |broker: &Broker| broker.log.segments().map(Segment::size).collect::<Vec<_>>();
+    assert_eq!(sizes(&broker), sizes(&undisturbed));
+    broker.assert_whole();
+}
+
+/// No checksum tells: a batch's offset lies outside its own.
+#[test]
+fn batches_that_do_not_follow_each_other_replace_nothing() {
+    let is_twice = |batches: &mut [Batch]| batches[1] = batches[0].clone();
+    let ends_late = |batches: &mut [Batch]| {
+        let mut builder = BatchBuilder::new(Compression::None);
+        (0..2).for_each(|_| builder.append(Timestamp(1), Some(b"a"), Some(b"1"), &[]));
+        let last = batches.last_mut().unwrap();
+        let (header, mut longer) = (*last.header(), builder.finish(None));
+        longer.place(header.base_offset, header.partition_leader_epoch);
+        *last = longer;
+    };
+    for spoil in [is_twice, ends_late] {
+        let mut broker = Broker::new();
+        (0..12).for_each(|_| _ = broker.put(&[("a", Some("ten bytes."))], None));
+        let (first, end) = (broker.log.sealed[0].clone(), broker.log.sealed[1].base_offset());
+        let mut batches = broker.batches()[..end as usize].to_vec();
+        spoil(&mut batches);
+        let mut bytes = Frame::default();
+        batches.iter().for_each(|batch| batch.push_to(&mut bytes));
+        assert_eq!(bytes.len(), first.size());
+        let file = first.log_file().clone();
+        let ops = [WriteOp::Remove { file: file.clone() }, WriteOp::Append { file, at: 0, bytes }];
+        broker.world.disk.commit(&ops, true).unwrap();
+        assert_eq!(broker.compact(), None);
+        assert!(broker.settle() && Arc::ptr_eq(&broker.log.sealed[0], &first));
+        assert!(!broker.world.disk.names().iter().any(|name| name.ends_with(".cleaned")));
+    }
+}
+
+#[test]
+fn a_key_that_is_larger_than_the_memory_for_keys_is_got_past() {
+    let mut broker = written();
+    let latest = broker.latest();
+    assert_eq!(broker.compact_with(1, |_| {}), Some(1));
+    assert_eq!(broker.compact_with(1, |_| {}), Some(2));
+    assert_eq!(broker.latest(), latest);
+    broker.assert_whole();
 }
 
 /// KIP-534: readers have `delete.retention.ms` to see that a key is gone.
