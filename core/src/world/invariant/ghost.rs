@@ -81,6 +81,8 @@ pub(super) struct Ghost {
     end: Offset,
     /// Of this life: what was announced to readers.
     high_watermark: Offset,
+    /// The furthest that the watermark was in any life, of what the log still has: a marker below it has decided for good.
+    decided_to: Offset,
     /// What the next life must have, by the durability row.
     promised: Offset,
     /// And if power is lost before it has opened the log.
@@ -275,6 +277,7 @@ impl Ghost {
             }
         }
         self.must_stay.retain(|needed| needed.offset < to);
+        self.decided_to = self.decided_to.min(to);
         self.end = self.end.min(to);
     }
 
@@ -302,6 +305,7 @@ impl Ghost {
     pub fn on_high_watermark(&mut self, server: &Server, id: TopicPartition, from: Offset, to: Offset) -> Checked {
         let lowered = to < from && to < self.end;
         self.high_watermark = to;
+        self.decided_to = self.decided_to.max(to);
         let Some(log) = log_in(server, id) else { return Ok(()) };
         if to > log.log_end_offset() || log.log_start_offset() > log.log_end_offset() || lowered {
             let (start, end) = (log.log_start_offset(), log.log_end_offset());
@@ -371,6 +375,7 @@ impl Ghost {
         self.end = found.end;
         self.must_stay.clear();
         (self.promised, self.high_watermark) = (0, found.high_watermark);
+        self.decided_to = self.decided_to.max(found.high_watermark);
         self.is_damaged |= found.is_damaged;
         Ok(())
     }

@@ -26,7 +26,7 @@ impl Ghost {
 
     pub fn on_compaction_begun(&mut self, server: &Server, id: TopicPartition) -> Checked {
         let Some(log) = log_in(server, id) else { return Ok(()) };
-        self.must_stay = must_stay(&contents(server, log, id)?, self.high_watermark);
+        self.must_stay = must_stay(&contents(server, log, id)?, self.high_watermark, self.decided_to);
         Ok(())
     }
 
@@ -82,8 +82,8 @@ impl Ghost {
 }
 
 /// All records from the last stable offset on, and before it the last of each key that was not aborted.
-fn must_stay(batches: &[Batch], high_watermark: Offset) -> Vec<Needed> {
-    let (stable, aborted) = transactions(batches, high_watermark);
+fn must_stay(batches: &[Batch], high_watermark: Offset, decided_to: Offset) -> Vec<Needed> {
+    let (stable, aborted) = transactions(batches, high_watermark, decided_to);
     let mut needed = Vec::new();
     // Of each key the records with a value, and the last one.
     let mut keys: SortedMap<Bytes, (Vec<Offset>, Offset)> = SortedMap::new();
@@ -109,10 +109,13 @@ fn must_stay(batches: &[Batch], high_watermark: Offset) -> Vec<Needed> {
 }
 
 /// The last stable offset, and where aborted batches begin. By the batches alone: what the broker knows of them may be wrong.
-fn transactions(batches: &[Batch], high_watermark: Offset) -> (Offset, SortedSet<Offset>) {
+///
+/// Markers count up to `decided_to`. A broker starts with the watermark that it noted last, and its snapshot of the producers may be
+/// newer: a transaction whose marker all in-sync replicas had is not open again because the watermark begins in the middle of it.
+fn transactions(batches: &[Batch], high_watermark: Offset, decided_to: Offset) -> (Offset, SortedSet<Offset>) {
     let mut open: SortedMap<ProducerId, Vec<Offset>> = SortedMap::new();
     let mut aborted = SortedSet::new();
-    for batch in batches.iter().take_while(|batch| batch.header().base_offset < high_watermark) {
+    for batch in batches.iter().take_while(|batch| batch.header().base_offset < decided_to) {
         let header = batch.header();
         if let Some(marker) = TransactionMarker::of_batch(batch) {
             aborted.extend(open.remove(&marker.producer_id).filter(|_| !marker.is_committed).into_iter().flatten());
