@@ -13,6 +13,7 @@ mod current_leader;
 pub mod decide;
 pub mod groups;
 mod handlers;
+mod named;
 pub mod network;
 mod own;
 pub mod peer;

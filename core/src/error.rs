@@ -49,6 +49,7 @@ error_codes! {
     UnknownMemberId = 25, "UNKNOWN_MEMBER_ID";
     InvalidSessionTimeout = 26, "INVALID_SESSION_TIMEOUT";
     RebalanceInProgress = 27, "REBALANCE_IN_PROGRESS";
+    InvalidCommitOffsetSize = 28, "INVALID_COMMIT_OFFSET_SIZE";
     TopicAuthorizationFailed = 29, "TOPIC_AUTHORIZATION_FAILED";
     ClusterAuthorizationFailed = 31, "CLUSTER_AUTHORIZATION_FAILED";
     InvalidTimestamp = 32, "INVALID_TIMESTAMP";

@@ -73,11 +73,11 @@ use std::time::Duration;
 use bytes::Bytes;
 use kafka_wire_core::{KafkaDecode, KafkaEncode};
 
+use super::named::{Named, NamedTopic, keep_last, named_twice};
 use crate::{
     effect::{Frame, Listener},
     error::ErrorCode,
     ids::{ConnectionId, RequestId},
-    sorted::SortedSet,
     trace::{Event, event::CloseReason},
     turn::Turn,
     wire::{Api, message},
@@ -167,12 +167,6 @@ impl Ask {
     fn frame(self, version: i16, response: &impl KafkaEncode) -> Option<Frame> {
         message::response_frame(self.api, version, self.correlation, response).ok()
     }
-}
-
-/// What is named more than once, which Kafka refuses as one.
-fn named_twice<N: Copy + Ord>(names: impl Iterator<Item = N>) -> SortedSet<N> {
-    let mut named = SortedSet::new();
-    names.filter(|name| !named.insert(*name)).collect()
 }
 
 /// Reads a request's body, all of it.

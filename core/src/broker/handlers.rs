@@ -9,7 +9,7 @@ use super::{
     Topics,
     api::{
         Ask, Handled, create_acls, decode, delete_acls, describe_acls, describe_user_scram_credentials,
-        list_partition_reassignments,
+        list_partition_reassignments, produce,
     },
     decide::refuse,
     peer::{self, is_of_metadata_log},
@@ -25,7 +25,7 @@ use crate::{
     time::Instant,
     trace::{Event, event::CloseReason},
     turn::Turn,
-    wire::{Api, produce::ProduceRequest},
+    wire::Api,
 };
 
 /// With more bytes than this waiting for storage, handlers rest: the request queue fills, and reading stops.
@@ -185,7 +185,7 @@ pub(super) fn on_produce(
     (ask, body): (Ask, Bytes),
     verified: Option<&Verified>,
 ) -> Result<Handled, CloseReason> {
-    let request = ProduceRequest::decode(body.clone(), ask.version).map_err(|_| CloseReason::Undecodable)?;
+    let request = produce::decode(ask, body.clone())?;
     if verified.is_none()
         && let Some(asking) = topics.ask_of_batches(turn, ask, &request)
     {

@@ -19,7 +19,12 @@ use super::{
     question::{ConfigResource, FetchFrom, SessionFetch},
     reply::{ClusterMetadata, GroupType},
 };
-use crate::{effect::Frame, error::ErrorCode, ids::*, wire::Api};
+use crate::{
+    effect::Frame,
+    error::ErrorCode,
+    ids::*,
+    wire::{Api, limits::TOPIC_NAME_BYTES_MAX},
+};
 
 /// Who can answer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -36,8 +41,6 @@ const TOPIC_IDS_FROM: i16 = 13;
 const OFFSETS_BY_NAME_UP_TO: i16 = 9;
 /// As many milliseconds as a request can say.
 const WAIT_MAX: Duration = Duration::from_millis(i32::MAX as u64);
-/// Of a topic (`Topic.MAX_NAME_LENGTH`).
-const TOPIC_NAME_BYTES_MAX: usize = 249;
 
 impl Question {
     /// Which of Kafka's APIs it is.

@@ -3,7 +3,11 @@
 use super::{
     Controller, Decision, catalog::Refused, draft::Draft, image::PartitionRegistration, partition_edit::Election,
 };
-use crate::{error::ErrorCode, ids::*};
+use crate::{
+    error::ErrorCode,
+    ids::*,
+    wire::limits::{TOPIC_NAME_BYTES_MAX, cut},
+};
 
 /// What an ElectLeaders asks for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -120,7 +124,9 @@ impl Draft<'_> {
 
     fn elect_leader(&mut self, topic: &str, index: PartitionIndex, kind: ElectionKind) -> Result<(), Refused> {
         let unknown = |what: String| Refused::new(ErrorCode::UnknownTopicOrPartition, what);
-        let found = self.image.topic_named(topic).ok_or_else(|| unknown(format!("No such topic as {topic}")))?;
+        // P3: it is quoted for each partition.
+        let no_topic = || unknown(format!("No such topic as {}", cut(topic, TOPIC_NAME_BYTES_MAX)));
+        let found = self.image.topic_named(topic).ok_or_else(no_topic)?;
         let partition = found.partitions().get(&index);
         let partition = partition.ok_or_else(|| unknown(format!("No such partition as {topic}-{index}")))?;
         let is_needless = match kind {

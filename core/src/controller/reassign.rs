@@ -3,6 +3,8 @@
 //! A reassignment adds its replicas first. When they are in sync, those that go leave with the change that says so
 //! (`PartitionEdit`); a partition whose replicas are only put in another order is done at once.
 
+use std::sync::Arc;
+
 use super::{
     Controller, Decision,
     catalog::Refused,
@@ -11,12 +13,17 @@ use super::{
     partition_edit::{Election, PartitionEdit},
     partitions::check_assignment,
 };
-use crate::{error::ErrorCode, ids::*, sorted::SortedSet};
+use crate::{
+    error::ErrorCode,
+    ids::*,
+    sorted::SortedSet,
+    wire::limits::{TOPIC_NAME_BYTES_MAX, cut},
+};
 
 /// Where a partition is to go; without replicas, back to where it was.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Reassignment {
-    pub topic: String,
+    pub topic: Arc<str>,
     pub partition: PartitionIndex,
     pub replicas: Option<Vec<BrokerId>>,
 }
@@ -73,7 +80,9 @@ impl Draft<'_> {
     fn reassign(&mut self, asked: &Reassignment, may_change_factor: bool) -> Result<(), Refused> {
         let unknown = |why: String| Refused::new(ErrorCode::UnknownTopicOrPartition, why);
         let topic = self.image.topic_named(&asked.topic);
-        let topic = topic.ok_or_else(|| unknown(format!("Unable to find a topic named {}.", asked.topic)))?;
+        // P3: it is quoted for each partition.
+        let quoted = cut(&asked.topic, TOPIC_NAME_BYTES_MAX);
+        let topic = topic.ok_or_else(|| unknown(format!("Unable to find a topic named {quoted}.")))?;
         let id = TopicPartition { topic: topic.id(), partition: asked.partition };
         let no_partition = || unknown(format!("Unable to find partition {}:{}.", asked.topic, asked.partition));
         let edit = self.edit(id).ok_or_else(no_partition)?;

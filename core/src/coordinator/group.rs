@@ -8,7 +8,14 @@ use std::sync::Arc;
 
 use self::classic::{CONSUMERS, Classic, Joining, Leaving, Syncing};
 use super::{Coordinator, Decision, Due, GroupId, Joined, MemberId, Told};
-use crate::{error::ErrorCode, ids::RequestId, record::internal::OffsetsRecord, rng::Rng, time::Now};
+use crate::{
+    error::ErrorCode,
+    ids::RequestId,
+    record::internal::OffsetsRecord,
+    rng::Rng,
+    time::Now,
+    wire::limits::{STRING_BYTES_MAX, cut},
+};
 
 /// A group among others.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -141,5 +148,7 @@ impl Coordinator {
 fn new_member_id(rng: &mut Rng, prefix: &str) -> MemberId {
     let hex: String = rng.uuid().iter().map(|byte| format!("{byte:02x}")).collect();
     let parts = [&hex[..8], &hex[8..12], &hex[12..16], &hex[16..20], &hex[20..]];
-    format!("{prefix}-{}", parts.join("-")).into()
+    let own = parts.join("-");
+    // An id that no answer can say would keep the group's leader from being answered too.
+    format!("{}-{own}", cut(prefix, STRING_BYTES_MAX - own.len() - 1)).into()
 }

@@ -10,6 +10,11 @@ use crate::{
     time::{Now, Timestamp},
 };
 
+/// Of the records of one commit, metadata aside: each repeats the group's id, which the request has once (P3).
+const COMMIT_BYTES_MAX: u64 = 8 * 1024 * 1024;
+/// About what an offset's record takes beside its texts.
+const OFFSET_BYTES: usize = 64;
+
 /// What an OffsetCommit says beside its offsets.
 #[derive(Clone, Copy, Debug)]
 pub struct Committing<'a> {
@@ -41,7 +46,7 @@ impl Coordinator {
     ///
     /// # Errors
     /// Of all: G5, G6, `UnknownMemberId`, `FencedInstanceId`, `IllegalGeneration`, `RebalanceInProgress`, `GroupIdNotFound`;
-    /// `GroupMaxSizeReached` where there is no room for another group.
+    /// `GroupMaxSizeReached` where there is no room for another group; `InvalidCommitOffsetSize`.
     pub fn commit(
         &mut self,
         now: Now,
@@ -50,6 +55,10 @@ impl Coordinator {
         offsets: Vec<CommittedOffset>,
     ) -> Result<Vec<Result<(), ErrorCode>>, ErrorCode> {
         let Committing { request, member, instance, generation, producer, .. } = committing;
+        let bytes = offsets.iter().map(|committed| (id.len() + committed.topic.len() + OFFSET_BYTES) as u64);
+        if bytes.sum::<u64>() > COMMIT_BYTES_MAX {
+            return Err(ErrorCode::InvalidCommitOffsetSize);
+        }
         if !self.classics.contains_key(id) && !self.sessions.contains_key(id) {
             match generation {
                 0.. if committing.is_new => return Err(ErrorCode::GroupIdNotFound),

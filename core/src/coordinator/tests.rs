@@ -104,11 +104,15 @@ impl Stage {
 
     /// One member, stable in generation 1. Gives its id.
     fn join(&mut self) -> MemberId {
+        self.join_as("c")
+    }
+
+    fn join_as(&mut self, client_id: &str) -> MemberId {
         let joining = Joining {
             request: RequestId(100),
             member: None,
             instance: None,
-            client_id: "c".into(),
+            client_id: client_id.into(),
             client_host: "/h".into(),
             session_timeout: Duration::from_secs(10),
             rebalance_timeout: Duration::from_secs(60),
@@ -247,4 +251,27 @@ fn a_group_falls_to_the_partition_that_java_says() {
     for (group, partition) in [("", 0), ("a", 47), ("console-consumer-1", 24), ("polygenelubricants", 0)] {
         assert_eq!(partition_of(group, 50), partition, "{group}");
     }
+}
+
+#[test]
+fn the_longest_client_id_makes_a_member_id_that_can_be_said() {
+    assert_eq!(Stage::new().join_as(&"c".repeat(32_767)).len(), 32_767);
+}
+
+#[test]
+fn a_long_group_id_is_not_written_without_end() {
+    // P3
+    let (mut stage, id) = (Stage::new(), "g".repeat(32_767).into());
+    let committing = Committing {
+        request: RequestId(1),
+        member: "",
+        instance: None,
+        generation: -1,
+        retention: None,
+        producer: None,
+        is_new: true,
+    };
+    let offset = CommittedOffset { topic: "t".into(), partition: 0, offset: 0, leader_epoch: -1, metadata: "".into() };
+    let mut commit = |count| stage.coordinator.commit(at(0), &id, committing, vec![offset.clone(); count]).err();
+    assert_eq!((commit(300), commit(200)), (Some(ErrorCode::InvalidCommitOffsetSize), None));
 }

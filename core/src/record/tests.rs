@@ -211,3 +211,14 @@ proptest! {
         }
     }
 }
+
+#[test]
+fn headers_can_be_passed_over() {
+    let mut builder = BatchBuilder::new(Compression::None);
+    for time in [5, 6] {
+        builder.append(crate::time::Timestamp(time), None, None, &[Header { key: "k".into(), value: None }]);
+    }
+    let records = builder.finish(None).records(100).unwrap().without_headers().map(Result::unwrap);
+    let read: Vec<_> = records.map(|record| (record.offset, record.timestamp.0, record.headers.len())).collect();
+    assert_eq!(read, [(0, 5, 0), (1, 6, 0)]);
+}

@@ -12,7 +12,10 @@ mod session;
 use std::{sync::Arc, time::Duration};
 
 use self::session::{Quiet, Session};
-use crate::{error::ErrorCode, ids::*, purgatory::Ticket, rng::Rng, sorted::SortedMap, time::Instant};
+use crate::{
+    error::ErrorCode, ids::*, purgatory::Ticket, rng::Rng, sorted::SortedMap, time::Instant,
+    wire::limits::TOPIC_NAME_BYTES_MAX,
+};
 
 /// Default of `max.incremental.fetch.session.cache.slots`.
 pub const SESSIONS_MAX: u32 = 1000;
@@ -170,10 +173,18 @@ impl FetchSessions {
         ask: SessionAsk,
     ) -> Result<(FetchContext, Vec<(FetchKey, FetchPosition)>), ErrorCode> {
         let SessionAsk { session, epoch, by_id, named, forgotten } = ask;
+        // P3: sessions are bounded by how many partitions they have, which says nothing of a name that no topic can have.
+        let is_too_long =
+            |key: &FetchKey| matches!(&key.topic, TopicKey::Name(name) if name.len() > TOPIC_NAME_BYTES_MAX);
+        let may_be_kept = !named.iter().any(|(key, _)| is_too_long(key));
         if matches!(epoch, INITIAL_EPOCH | FINAL_EPOCH) {
             self.remove(session);
-            let context = if epoch == FINAL_EPOCH { FetchContext::Sessionless } else { FetchContext::Full { by_id } };
+            let opens = epoch == INITIAL_EPOCH && may_be_kept;
+            let context = if opens { FetchContext::Full { by_id } } else { FetchContext::Sessionless };
             return Ok((context, named));
+        }
+        if !may_be_kept {
+            self.remove(session);
         }
         let room = PARTITIONS_MAX.saturating_sub(self.partitions);
         let found = self.sessions.get_mut(&session).ok_or(ErrorCode::FetchSessionIdNotFound)?;

@@ -10,9 +10,16 @@ pub const PRODUCE_ELEMENTS_MAX: u32 = 100_000;
 pub const PLAIN_FRAME_BYTES_MAX: usize = 16 * 1024 * 1024;
 /// Kafka's own bound of a classic string.
 pub const STRING_BYTES_MAX: usize = i16::MAX as usize;
+/// Kafka's own bound of a topic's name.
+pub const TOPIC_NAME_BYTES_MAX: usize = 249;
 /// Unknown tagged fields of one structure: none is known to be sent by anyone.
 pub const TAGGED_FIELDS_MAX: usize = 64;
 pub const TAGGED_BYTES_MAX: usize = 64 * 1024;
+
+/// As much of a peer's text as fits.
+pub fn cut(text: &str, bytes_max: usize) -> &str {
+    (0..=bytes_max.min(text.len())).rev().find_map(|end| text.get(..end)).unwrap_or_default()
+}
 
 /// What a request may claim. A count never makes anything larger than the elements that are really there.
 pub fn decode_limits(frame_bytes_max: usize) -> DecodeLimits {

@@ -11,6 +11,7 @@
 //!
 //! Differs from Kafka
 //! - From version 4 on it is served to clients too, as by a Kafka without an authorizer.
+//! - Of what a request names again, eight repeats are answered and the others left out; Kafka answers all.
 
 use std::sync::Arc;
 
@@ -23,7 +24,7 @@ use kafka_wire::{
 };
 use kafka_wire_core::StrBytes;
 
-use super::{Ask, Handled};
+use super::{Ask, Handled, Named};
 use crate::{
     broker::{
         Topics,
@@ -55,7 +56,9 @@ impl Transactions {
             of_client.topics = request.v3_and_below_topics;
             request.transactions = vec![of_client];
         }
-        let told = request.transactions.iter().map(|asked| self.add_partitions(turn, topics, ask, asked));
+        let mut named = Named::with_repeats();
+        let asked = request.transactions.iter().filter(|asked| named.takes(&asked.transactional_id));
+        let told = asked.map(|asked| self.add_partitions(turn, topics, ask, asked));
         let told: Vec<AddPartitionsToTxnResult> = told.collect();
         self.after_commit(turn, ask, |error| response(ask.version, told.clone(), error))
     }

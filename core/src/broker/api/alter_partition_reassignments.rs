@@ -9,6 +9,9 @@
 //!
 //! Differs from Kafka
 //! - A broker on its own has nowhere to move anything (UNSUPPORTED_VERSION).
+//! - A refusal quotes 249 bytes of a topic's name at most.
+
+use std::sync::Arc;
 
 use kafka_wire::{
     AlterPartitionReassignmentsRequest, AlterPartitionReassignmentsResponse,
@@ -37,8 +40,9 @@ pub(in crate::broker) fn decide(
         return Decision::reply(ask.due(&response, &refusal(request, ErrorCode::NotController)));
     }
     let asked = request.topics.iter().flat_map(|topic| {
-        topic.partitions.iter().map(|partition| Reassignment {
-            topic: topic.name.to_string(),
+        let name: Arc<str> = Arc::from(&*topic.name);
+        topic.partitions.iter().map(move |partition| Reassignment {
+            topic: Arc::clone(&name),
             partition: partition.partition_index,
             replicas: partition.replicas.as_ref().map(|ids| ids.iter().copied().map(BrokerId).collect()),
         })

@@ -8,7 +8,7 @@
 //! - 1 by which protocol a member takes part
 //!
 //! Differs from Kafka
-//! - Nothing a client can see.
+//! - Of what a request names again, eight repeats are answered and the others left out; Kafka answers all.
 
 use std::sync::Arc;
 
@@ -18,7 +18,7 @@ use kafka_wire::{
 };
 use kafka_wire_core::{StrBytes, Uuid};
 
-use super::{Ask, Handled, describe_groups::GROUP_OPERATIONS};
+use super::{Ask, Handled, Named, describe_groups::GROUP_OPERATIONS};
 use crate::{
     broker::{Topics, groups::Groups},
     coordinator::group::{
@@ -42,7 +42,8 @@ impl Groups {
         request: ConsumerGroupDescribeRequest,
     ) -> Handled {
         let mut response = ConsumerGroupDescribeResponse::default();
-        for id in request.group_ids {
+        let mut named = Named::with_repeats();
+        for id in request.group_ids.into_iter().filter(|id| named.takes(id)) {
             let found = match id.is_empty() {
                 true => Err(ErrorCode::InvalidGroupId),
                 false => self.consumer_coordinator(topics, &id),

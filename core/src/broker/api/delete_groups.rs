@@ -2,6 +2,7 @@
 //!
 //! Behaviour
 //! - Groups without members go, with their offsets; the answer waits until that is committed, five seconds at most.
+//! - A group that is named twice is told once.
 //!
 //! Versions
 //! - 2 flexible · 3 error messages
@@ -13,7 +14,7 @@ use std::sync::Arc;
 
 use kafka_wire::{DeleteGroupsRequest, DeleteGroupsResponse, delete_groups_response::DeletableGroupResult};
 
-use super::{Ask, Handled};
+use super::{Ask, Handled, Named};
 use crate::{
     broker::{Topics, groups::Groups},
     error::ErrorCode,
@@ -29,7 +30,8 @@ impl Groups {
         request: DeleteGroupsRequest,
     ) -> Handled {
         let mut response = DeleteGroupsResponse::default();
-        for id in request.groups_names {
+        let mut named = Named::once();
+        for id in request.groups_names.into_iter().filter(|id| named.takes(id)) {
             let found = self.coordinator(topics, &id);
             let deleted = found.and_then(|found| found.delete(ask.request, &Arc::from(&*id)));
             let mut told = DeletableGroupResult::default();

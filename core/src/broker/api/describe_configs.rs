@@ -15,6 +15,7 @@
 //! - `min.insync.replicas` is by default what it is by default: Kafka sets it for the cluster when it learns of eligible
 //!   leader replicas (KIP-966).
 //! - A refusal comes with a reason in words where Kafka's has none.
+//! - Of what a request names again, eight repeats are answered and the others left out; Kafka answers all.
 
 use kafka_wire::{
     DescribeConfigsRequest, DescribeConfigsResponse,
@@ -23,7 +24,7 @@ use kafka_wire::{
 };
 use kafka_wire_core::StrBytes;
 
-use super::{Ask, Handled};
+use super::{Ask, Handled, Named};
 use crate::{
     broker::Topics,
     config::{BrokerConfig, ConfigRow, TopicConfig, value::Kind},
@@ -57,7 +58,8 @@ impl Topics {
         request: DescribeConfigsRequest,
     ) -> Handled {
         let mut response = DescribeConfigsResponse::default();
-        for resource in &request.resources {
+        let mut named = Named::with_repeats();
+        for resource in request.resources.iter().filter(|resource| takes(&mut named, resource)) {
             let mut result = DescribeConfigsResult::default();
             result.resource_type = resource.resource_type;
             result.resource_name = resource.resource_name.clone();
@@ -116,6 +118,13 @@ impl Topics {
             }
         }
     }
+}
+
+fn takes(named: &mut Named, resource: &DescribeConfigsResource) -> bool {
+    // A broker's id has as many spellings as zeros fit before it.
+    let id = resource.resource_name.parse::<i32>().ok().filter(|_| resource.resource_type == BROKER_RESOURCE);
+    let id = id.map(|id| id.to_string());
+    named.parts_of(id.as_deref().unwrap_or(&resource.resource_name))(resource.resource_type.into())
 }
 
 /// A broker is asked about itself only.

@@ -8,7 +8,7 @@
 //!   `Dead` before
 //!
 //! Differs from Kafka
-//! - Nothing a client can see.
+//! - Of what a request names again, eight repeats are answered and the others left out; Kafka answers all.
 
 use std::sync::Arc;
 
@@ -18,7 +18,7 @@ use kafka_wire::{
 };
 use kafka_wire_core::StrBytes;
 
-use super::{Ask, Handled};
+use super::{Ask, Handled, Named};
 use crate::{
     broker::{Topics, groups::Groups},
     coordinator::{
@@ -44,7 +44,8 @@ impl Groups {
         request: DescribeGroupsRequest,
     ) -> Handled {
         let mut response = DescribeGroupsResponse::default();
-        for id in request.groups {
+        let mut named = Named::with_repeats();
+        for id in request.groups.into_iter().filter(|id| named.takes(id)) {
             let mut told = match self.coordinator(topics, &id) {
                 Ok(coordinator) => match coordinator.classics().get(&*id) {
                     Some(group) => described(group),

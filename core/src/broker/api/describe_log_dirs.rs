@@ -18,7 +18,9 @@ use kafka_wire::{
 use kafka_wire_core::StrBytes;
 
 use super::{Ask, Handled};
-use crate::{broker::Topics, controller::Topic, error::ErrorCode, ids::*, log::DirState, turn::Turn};
+use crate::{
+    broker::Topics, controller::Topic, error::ErrorCode, ids::*, log::DirState, sorted::SortedSet, turn::Turn,
+};
 
 impl Topics {
     pub(in crate::broker) fn on_describe_log_dirs(
@@ -27,10 +29,14 @@ impl Topics {
         ask: Ask,
         request: DescribeLogDirsRequest,
     ) -> Handled {
-        let is_asked = |topic: &str, index: PartitionIndex| {
-            let mut asked = request.topics.iter().flatten();
-            request.topics.is_none() || asked.any(|asked| &*asked.topic == topic && asked.partitions.contains(&index))
-        };
+        let mut named = SortedSet::new();
+        for asked in request.topics.iter().flatten() {
+            let Some(topic) = self.catalog.topic_named(&asked.topic) else { continue };
+            for &partition in asked.partitions.iter().filter(|index| (0..topic.partitions).contains(index)) {
+                named.insert(TopicPartition { topic: topic.id, partition });
+            }
+        }
+        let is_asked = |id: TopicPartition| request.topics.is_none() || named.contains(&id);
         let mut result = DescribeLogDirsResult::default();
         result.log_dir = StrBytes::from(&*self.catalog.log_dir);
         if matches!(self.dir.state(), DirState::Offline(_)) {
@@ -44,11 +50,12 @@ impl Topics {
         ask.reply(&response)
     }
 
-    fn sizes(&self, topic: &Topic, is_asked: impl Fn(&str, PartitionIndex) -> bool) -> DescribeLogDirsTopic {
-        let here = (0..topic.partitions).filter(|&index| is_asked(&topic.name, index)).filter_map(|partition| {
-            let found = self.partitions.get(TopicPartition { topic: topic.id, partition })?;
+    fn sizes(&self, topic: &Topic, is_asked: impl Fn(TopicPartition) -> bool) -> DescribeLogDirsTopic {
+        let all = (0..topic.partitions).map(|partition| TopicPartition { topic: topic.id, partition });
+        let here = all.filter(|id| is_asked(*id)).filter_map(|id| {
+            let found = self.partitions.get(id)?;
             let mut told = DescribeLogDirsPartition::default();
-            told.partition_index = partition;
+            told.partition_index = id.partition;
             told.partition_size = found.log().size() as i64;
             told.offset_lag = (found.high_watermark() - found.log().log_end_offset()).max(0);
             Some(told)

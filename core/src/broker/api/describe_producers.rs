@@ -8,14 +8,14 @@
 //! - 0 the only one
 //!
 //! Differs from Kafka
-//! - Nothing a client can see.
+//! - Of what a request names again, eight repeats are answered and the others left out; Kafka answers all.
 
 use kafka_wire::{
     DescribeProducersRequest, DescribeProducersResponse,
     describe_producers_response::{PartitionResponse, ProducerState, TopicResponse},
 };
 
-use super::{Ask, Handled};
+use super::{Ask, Handled, Named};
 use crate::{broker::Topics, ids::*, log::producer_state::ProducerEntry, turn::Turn};
 
 impl Topics {
@@ -26,9 +26,11 @@ impl Topics {
         request: DescribeProducersRequest,
     ) -> Handled {
         let mut response = DescribeProducersResponse::default();
+        let mut named = Named::with_repeats();
         for asked in request.topics {
             let mut told = TopicResponse::default();
-            for index in asked.partition_indexes {
+            let mut takes = named.parts_of(&asked.name);
+            for index in asked.partition_indexes.into_iter().filter(|index| takes(*index)) {
                 let mut row = PartitionResponse::default();
                 row.partition_index = index;
                 match self.replica(&asked.name, index) {

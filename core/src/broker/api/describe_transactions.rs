@@ -8,7 +8,7 @@
 //! - 0 the only one
 //!
 //! Differs from Kafka
-//! - Nothing a client can see.
+//! - Of what a request names again, eight repeats are answered and the others left out; Kafka answers all.
 
 use std::sync::Arc;
 
@@ -18,7 +18,7 @@ use kafka_wire::{
 };
 use kafka_wire_core::StrBytes;
 
-use super::{Ask, Handled};
+use super::{Ask, Handled, Named};
 use crate::{
     broker::{Topics, transactions::Transactions},
     error::ErrorCode,
@@ -34,7 +34,8 @@ impl Transactions {
         request: &DescribeTransactionsRequest,
     ) -> Handled {
         let mut response = DescribeTransactionsResponse::default();
-        for id in &request.transactional_ids {
+        let mut named = Named::with_repeats();
+        for id in request.transactional_ids.iter().filter(|id| named.takes(id)) {
             let mut told = TransactionState::default();
             told.transactional_id = id.clone();
             if let Err(error) = self.describe_transaction(topics, id, &mut told) {

@@ -10,6 +10,7 @@
 //!
 //! Differs from Kafka
 //! - A broker on its own leads everything, for good (UNSUPPORTED_VERSION).
+//! - A refusal quotes 249 bytes of a topic's name at most.
 
 use kafka_wire::{
     ElectLeadersRequest, ElectLeadersResponse,

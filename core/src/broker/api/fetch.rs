@@ -4,6 +4,7 @@
 //! - Readers of committed records get none from the first transaction on that is open, and are told which were aborted.
 //! - Whole batches from the one that holds the asked offset on, never at or beyond the high watermark; the first partition
 //!   that has any gives at least one, however large.
+//! - Of a partition that is named twice the last one counts.
 //! - An offset up to the log's end is answered with nothing; below the log's start or above its end it is OFFSET_OUT_OF_RANGE.
 //! - With less than the asked bytes, and no partition in error, it waits in `wait/fetch` up to the asked time.
 //! - A partition that has more than its share of the answer counts with all of that share, though only whole batches are sent.
@@ -31,13 +32,17 @@
 //! - It waits for the asked bytes in an older segment too; Kafka answers at once there.
 //! - A topic of a session that was deleted is UNKNOWN_TOPIC_ID; Kafka has other errors for it, and tells each of its partitions.
 //! - Partitions are told in the order in which they were asked for; Kafka has those it does not know last.
+//! - Who names a topic by more than 249 bytes gets no session, and loses the one that it has.
 
 use std::time::Duration;
 
-use kafka_wire::FetchRequest;
+use kafka_wire::{
+    FetchRequest,
+    fetch_request::{FetchPartition, FetchTopic},
+};
 use kafka_wire_core::{StrBytes, Uuid};
 
-use super::{Ask, Handled};
+use super::{Ask, Handled, NamedTopic, keep_last};
 use crate::{
     broker::{Topics, current_leader::add_endpoint},
     config::value::ReplicaSelector,
@@ -153,7 +158,8 @@ impl Found {
 }
 
 /// What a request says of its session, and all else of it once the session has said which partitions are meant.
-pub(in crate::broker) fn session_ask(request: &FetchRequest, version: i16) -> SessionAsk {
+pub(in crate::broker) fn session_ask(request: &mut FetchRequest, version: i16) -> SessionAsk {
+    keep_last(&mut request.topics);
     let by_id = version >= 13;
     let key = |name: &StrBytes, id: Uuid| match by_id {
         true => TopicKey::Id(TopicId(id.to_bytes())),
@@ -181,6 +187,22 @@ pub(in crate::broker) fn session_ask(request: &FetchRequest, version: i16) -> Se
     // Before version 7 there were no sessions.
     let (session, epoch) = if version >= 7 { (request.session_id, request.session_epoch) } else { (0, -1) };
     SessionAsk { session, epoch, by_id, forgotten: forgotten.collect(), named }
+}
+
+impl NamedTopic for FetchTopic {
+    type Partition = FetchPartition;
+
+    fn key(&self) -> (&str, Uuid) {
+        (&self.topic, self.topic_id)
+    }
+
+    fn partitions(&mut self) -> &mut Vec<FetchPartition> {
+        &mut self.partitions
+    }
+
+    fn index(asked: &FetchPartition) -> PartitionIndex {
+        asked.partition
+    }
 }
 
 impl Fetching {

@@ -15,6 +15,9 @@
 //!   beyond them it is GROUP_MAX_SIZE_REACHED (KAFKA-7610).
 //! - A member that asks again on another connection has its first request answered with REBALANCE_IN_PROGRESS; Kafka never
 //!   answers that.
+//! - A member names 32 protocols at most; beyond them it is INVALID_REQUEST.
+//! - A member with more than 4 KiB of metadata is GROUP_MAX_SIZE_REACHED where this broker's members would have more than 64 MiB
+//!   together.
 
 use std::{sync::Arc, time::Duration};
 
@@ -40,6 +43,12 @@ const KNOWN_ID_FROM: i16 = 4;
 const SKIPPING_FROM: i16 = 9;
 /// And the one in which there may be no protocol.
 const NO_PROTOCOL_FROM: i16 = 7;
+/// Each is looked for among those of every member. Clients have a handful.
+const PROTOCOLS_MAX: usize = 32;
+/// Of the protocols of all members at this broker, which are kept long after their connections have ended (P3).
+const METADATA_BYTES_MAX: usize = 64 * 1024 * 1024;
+/// So much a member may always have: nobody counts for it, and those that have much cannot lock it out.
+const METADATA_BYTES_FREE: usize = 4 * 1024;
 
 impl Groups {
     pub(in crate::broker) fn on_join_group(
@@ -52,7 +61,7 @@ impl Groups {
         let member = Some(&*request.member_id).filter(|id| !id.is_empty()).map(Arc::from);
         let found = match request.group_id.is_empty() {
             true => Err(ErrorCode::InvalidGroupId),
-            false => self.coordinator(topics, &request.group_id),
+            false => self.check_protocols(&request).and_then(|()| self.coordinator(topics, &request.group_id)),
         };
         let coordinator = match found {
             Ok(coordinator) => coordinator,
@@ -82,6 +91,20 @@ impl Groups {
         };
         coordinator.join(turn.now, turn.rng, &Arc::from(&*request.group_id), joining);
         self.told_or_parked(turn, topics, ask, &request.group_id)
+    }
+
+    fn check_protocols(&self, request: &JoinGroupRequest) -> Result<(), ErrorCode> {
+        if request.protocols.len() > PROTOCOLS_MAX {
+            return Err(ErrorCode::InvalidRequest);
+        }
+        let own: usize = request.protocols.iter().map(|protocol| protocol.name.len() + protocol.metadata.len()).sum();
+        if own <= METADATA_BYTES_FREE {
+            return Ok(());
+        }
+        let groups = self.coordinators().flat_map(|(_, coordinator)| coordinator.classics().values());
+        let others = groups.flat_map(|group| group.members()).filter(|(id, _)| ***id != *request.member_id);
+        let kept = others.flat_map(|(_, member)| &member.protocols).map(|(name, metadata)| name.len() + metadata.len());
+        if own + kept.sum::<usize>() > METADATA_BYTES_MAX { Err(ErrorCode::GroupMaxSizeReached) } else { Ok(()) }
     }
 }
 

@@ -14,6 +14,7 @@
 //!
 //! Differs from Kafka
 //! - The broker that is asked is told as the controller; Kafka tells any broker, since each takes what is for it.
+//! - A broker on its own creates no more topics for a request once a hundred of them could not be.
 
 use kafka_wire::{
     MetadataRequest, MetadataResponse,
@@ -40,6 +41,8 @@ use crate::{
 
 /// The first version in which topics can be asked for by id: versions 10 and 11 only look as if they could (KAFKA-10774).
 const BY_ID_FROM: i16 = 12;
+/// Of one request: each topic that is to be created is compared with all that there are (P3).
+const FAILED_CREATIONS_MAX: u32 = 100;
 
 impl Topics {
     pub(in crate::broker) fn on_metadata(
@@ -81,6 +84,7 @@ impl Topics {
     ) -> Vec<MetadataResponseTopic> {
         let mut changes = Vec::new();
         let mut told = Vec::with_capacity(asked.len());
+        let mut failures_left = if may_create { FAILED_CREATIONS_MAX } else { 0 };
         let mut met = SortedSet::new();
         for topic in asked {
             let id = TopicId(topic.topic_id.to_bytes());
@@ -102,7 +106,7 @@ impl Topics {
             missing.topic_id = topic.topic_id;
             missing.is_internal = id.is_zero() && is_internal(name);
             let error = match id.is_zero() {
-                true => self.create_missing(turn, name, may_create, &mut changes),
+                true => self.create_missing(turn, name, &mut failures_left, &mut changes),
                 false => error,
             };
             missing.error_code = ask.refuse(turn, error);
@@ -119,18 +123,22 @@ impl Topics {
         &mut self,
         turn: &mut Turn<'_>,
         name: &str,
-        may_create: bool,
+        failures_left: &mut u32,
         changes: &mut Vec<Change>,
     ) -> ErrorCode {
         if let Err(refused) = check_topic_name(name) {
             return refused.error;
         }
-        if may_create && self.catalog.config.auto_create_topics && self.catalog.image().is_some() {
+        let may_create = *failures_left > 0 && self.catalog.config.auto_create_topics;
+        if may_create && self.catalog.image().is_some() {
             self.want(name);
-        } else if may_create && self.catalog.config.auto_create_topics {
+        } else if may_create {
             let new = self.new_topic(name);
             // Why it cannot be is told to nobody: the client asks again, and finds nothing.
-            changes.extend(self.catalog.create_topic(turn.rng, &new).unwrap_or_default());
+            match self.catalog.create_topic(turn.rng, &new) {
+                Ok(created) => changes.extend(created),
+                Err(_) => *failures_left -= 1,
+            }
         }
         ErrorCode::UnknownTopicOrPartition
     }

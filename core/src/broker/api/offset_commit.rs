@@ -10,6 +10,8 @@
 //!
 //! Differs from Kafka
 //! - Partitions are told in the order asked; Kafka tells those that are not there first.
+//! - Offsets whose records are more than 8 MiB together, metadata aside, are INVALID_COMMIT_OFFSET_SIZE; Kafka takes what fits in
+//!   one batch.
 
 use std::{sync::Arc, time::Duration};
 

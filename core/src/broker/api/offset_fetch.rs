@@ -11,7 +11,7 @@
 //! - 9 members of the consumer protocol · 10 topic ids
 //!
 //! Differs from Kafka
-//! - Nothing a client can see.
+//! - Of what a request names again, eight repeats are answered and the others left out; Kafka answers all.
 
 use std::sync::Arc;
 
@@ -25,7 +25,7 @@ use kafka_wire::{
 };
 use kafka_wire_core::{StrBytes, Uuid};
 
-use super::{Ask, Handled};
+use super::{Ask, Handled, Named};
 use crate::{
     broker::{Topics, groups::Groups},
     coordinator::{GroupId, Offsets, Recorded},
@@ -51,8 +51,9 @@ impl Groups {
         let mut response = OffsetFetchResponse::default();
         if ask.version >= GROUPS_FROM {
             let is_stable = request.require_stable;
-            let told = request.groups.iter().map(|group| self.fetched(turn, topics, ask, (group, is_stable)));
-            response.groups = told.collect();
+            let mut named = Named::with_repeats();
+            let asked = request.groups.into_iter().filter(|group| named.takes(&group.group_id));
+            response.groups = asked.map(|group| self.fetched(turn, topics, ask, (group, is_stable))).collect();
             return ask.reply(&response);
         }
         let mut group = OffsetFetchRequestGroup::default();
@@ -65,7 +66,7 @@ impl Groups {
             });
             asked.collect()
         });
-        let told = self.fetched(turn, topics, ask, (&group, request.require_stable));
+        let told = self.fetched(turn, topics, ask, (group, request.require_stable));
         response.error_code = if ask.version >= ERROR_FROM { told.error_code } else { 0 };
         response.topics = told.topics.into_iter().map(|topic| of_old(topic, told.error_code)).collect();
         ask.reply(&response)
@@ -76,8 +77,13 @@ impl Groups {
         turn: &mut Turn<'_>,
         topics: &Topics,
         ask: Ask,
-        (group, is_stable): (&OffsetFetchRequestGroup, bool),
+        (mut group, is_stable): (OffsetFetchRequestGroup, bool),
     ) -> OffsetFetchResponseGroup {
+        let mut named = Named::with_repeats();
+        for asked in group.topics.iter_mut().flatten() {
+            let mut takes = named.partitions_of((&asked.name, asked.topic_id));
+            asked.partition_indexes.retain(|index| takes(*index));
+        }
         let mut told = OffsetFetchResponseGroup::default();
         told.group_id = group.group_id.clone();
         let coordinator = match self.coordinator(topics, &group.group_id) {
@@ -158,10 +164,10 @@ fn one(
     ask: Ask,
     (asked, offsets): (&OffsetFetchRequestTopics, Option<&Offsets>),
 ) -> OffsetFetchResponseTopics {
-    let name = match topics.find(&asked.name, TopicId(asked.topic_id.to_bytes())) {
-        Ok(topic) => topic.name.clone(),
+    let name: Arc<str> = match topics.find(&asked.name, TopicId(asked.topic_id.to_bytes())) {
+        Ok(topic) => topic.name.as_str().into(),
         // A name is looked for whether its topic is there or not.
-        Err(_) if asked.topic_id.is_zero() => asked.name.to_string(),
+        Err(_) if asked.topic_id.is_zero() => Arc::from(&*asked.name),
         Err(error) => {
             let error = ask.refuse(turn, error);
             let mut told = told_topic(asked, |_| None);
@@ -169,7 +175,7 @@ fn one(
             return told;
         }
     };
-    told_topic(asked, |partition| offsets?.get(&(name.as_str().into(), partition)))
+    told_topic(asked, |partition| offsets?.get(&(Arc::clone(&name), partition)))
 }
 
 fn told_topic<'a>(

@@ -2,6 +2,7 @@
 //!
 //! Behaviour
 //! - Each partition takes exactly one batch or refuses it for itself; what was sent is checked before it is kept.
+//! - Of a partition that is named twice the last one counts.
 //! - acks=0 is never answered; if something was refused, the connection ends, which is the only way to say so.
 //! - acks=1 is answered once this broker has the batch: at append, or at the commit where the topic flushes.
 //! - acks=-1 waits in `wait/produce` until the high watermark has passed the last record, no longer than the timeout.
@@ -20,7 +21,6 @@
 //!   horizon, an idempotent batch without an epoch, bytes behind the batch. INVALID_TIMESTAMP for a batch that says to
 //!   have the time of its append on a topic that keeps its producers'.
 //! - MESSAGE_TOO_LARGE also for a batch whose records are more than 64 MiB, and for zstd above level 19.
-//! - Of a partition that is named twice both batches are taken; Kafka takes the last.
 //! - A refusal has more to say: in words, and of the first wrong record only. It does not tell where the log begins.
 //! - acks=1 waits for a commit to storage in `wait/produce` where Kafka's thread would block.
 
@@ -28,7 +28,7 @@ use std::sync::Arc;
 
 use kafka_wire_core::{StrBytes, Uuid};
 
-use super::{Ask, Handled};
+use super::{Ask, Handled, NamedTopic, keep_last};
 use crate::{
     broker::{
         Topics,
@@ -250,6 +250,29 @@ impl Topics {
             partition.append(turn, &mut self.dir, ask.request, (batch, Origin::Client(verified.guard(id))))?;
         self.touch(id);
         Ok(appended)
+    }
+}
+
+/// Reads a request's body, with one batch for each partition.
+pub(in crate::broker) fn decode(ask: Ask, body: bytes::Bytes) -> Result<ProduceRequest, CloseReason> {
+    let mut request = ProduceRequest::decode(body, ask.version).map_err(|_| CloseReason::Undecodable)?;
+    keep_last(&mut request.topics);
+    Ok(request)
+}
+
+impl NamedTopic for ProduceTopic {
+    type Partition = ProducePartition;
+
+    fn key(&self) -> (&str, Uuid) {
+        (&self.name, self.id)
+    }
+
+    fn partitions(&mut self) -> &mut Vec<ProducePartition> {
+        &mut self.partitions
+    }
+
+    fn index(sent: &ProducePartition) -> PartitionIndex {
+        sent.partition
     }
 }
 

@@ -9,7 +9,8 @@
 //! - 2 leader epoch · 3 members and their generation, flexible · 4 TRANSACTION_ABORTABLE · 5 implicit AddOffsetsToTxn · 6 topic ids
 //!
 //! Differs from Kafka
-//! - Nothing a client can see.
+//! - Offsets whose records are more than 8 MiB together, metadata aside, are INVALID_COMMIT_OFFSET_SIZE; Kafka takes what fits in
+//!   one batch.
 
 use std::sync::Arc;
 

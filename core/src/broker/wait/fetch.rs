@@ -97,8 +97,14 @@ impl FetchWaits {
         Self { sessions: FetchSessions::new(sessions_max), ..Self::default() }
     }
 
-    pub fn on_fetch(&mut self, turn: &mut Turn<'_>, topics: &mut Topics, ask: Ask, request: FetchRequest) -> Handled {
-        let begun = self.sessions.begin(turn.now.monotonic, session_ask(&request, ask.version));
+    pub fn on_fetch(
+        &mut self,
+        turn: &mut Turn<'_>,
+        topics: &mut Topics,
+        ask: Ask,
+        mut request: FetchRequest,
+    ) -> Handled {
+        let begun = self.sessions.begin(turn.now.monotonic, session_ask(&mut request, ask.version));
         let (context, partitions) = match begun {
             Ok(begun) => begun,
             Err(error) => return refuse_session(turn, ask, error),

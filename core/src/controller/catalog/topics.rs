@@ -3,9 +3,11 @@
 use std::sync::Arc;
 
 use super::{Catalog, Change, Refused, Topic, configs::checked_topic_config, partitions::check_assignments};
-use crate::{config::topic::is_internal, error::ErrorCode, ids::*, rng::Rng, sorted::SortedMap};
+use crate::{
+    config::topic::is_internal, error::ErrorCode, ids::*, rng::Rng, sorted::SortedMap,
+    wire::limits::TOPIC_NAME_BYTES_MAX,
+};
 
-const NAME_BYTES_MAX: usize = 249;
 /// The log of a metadata quorum, which is no topic.
 const METADATA_LOG: &str = "__cluster_metadata";
 
@@ -32,8 +34,8 @@ pub fn check_topic_name(name: &str) -> Result<(), Refused> {
     if name == "." || name == ".." {
         return refuse(format!("'{name}' is not allowed"));
     }
-    if name.len() > NAME_BYTES_MAX {
-        return refuse(format!("the length of '{name}' is longer than the max allowed length {NAME_BYTES_MAX}"));
+    if name.len() > TOPIC_NAME_BYTES_MAX {
+        return refuse(format!("the length of '{name}' is longer than the max allowed length {TOPIC_NAME_BYTES_MAX}"));
     }
     if !name.bytes().all(|byte| byte.is_ascii_alphanumeric() || matches!(byte, b'.' | b'_' | b'-')) {
         return refuse(format!(
@@ -87,8 +89,9 @@ impl Catalog {
         if self.names.contains_key(name) {
             return Err(Refused::new(ErrorCode::TopicAlreadyExists, format!("Topic '{name}' already exists.")));
         }
-        let of_metric = |name: &str| name.replace('.', "_");
-        let collides = |other: &&String| other.len() == name.len() && of_metric(other) == of_metric(name);
+        let of_metric = |byte: u8| if byte == b'.' { b'_' } else { byte };
+        let collides =
+            |other: &&String| other.len() == name.len() && other.bytes().map(of_metric).eq(name.bytes().map(of_metric));
         match name.contains(['.', '_']).then(|| self.names.keys().find(collides)).flatten() {
             None => Ok(()),
             Some(other) => Err(Refused::new(

@@ -132,7 +132,7 @@ fn administer(cluster: &mut Cluster, ask: &Ask) {
         }
         Ask::Reassign { name, partition, replicas } => {
             let replicas = replicas.as_deref().map(ids);
-            let asked = [Reassignment { topic: topic(*name), partition: *partition, replicas }];
+            let asked = [Reassignment { topic: topic(*name).into(), partition: *partition, replicas }];
             let decision = cluster.controller.alter_partition_reassignments(&asked, true);
             carry(cluster, decision);
         }

@@ -80,3 +80,15 @@ fn what_cannot_be_reassigned_is_refused() {
     assert_eq!((error(&reply[0]), error(&reply[1])), (unknown, unknown));
     assert_eq!(error(&reply[2]), ErrorCode::InvalidReplicationFactor);
 }
+
+#[test]
+fn a_long_name_is_not_quoted_whole() {
+    // P3
+    let (cluster, name) = (Cluster::of(1), "ä".repeat(16_000));
+    let asked = [Reassignment { topic: name.as_str().into(), partition: 0, replicas: None }];
+    let moved = cluster.controller.alter_partition_reassignments(&asked, true).reply.remove(0);
+    let mut elected = cluster.controller.elect_leaders(ElectionKind::Preferred, Some(&[(name, vec![0])])).reply;
+    for refused in [moved, elected[0].1.remove(0).1] {
+        assert!((249..300).contains(&refused.unwrap_err().message.unwrap().len()));
+    }
+}

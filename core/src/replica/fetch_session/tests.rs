@@ -119,3 +119,14 @@ fn a_full_cache_lets_go_of_the_idle_only() {
 fn epochs_wrap_to_one() {
     assert_eq!((epoch_after(0), epoch_after(i32::MAX)), (1, 1));
 }
+
+#[test]
+fn a_name_that_no_topic_can_have_is_not_kept() {
+    // P3
+    let (mut sessions, id) = opened();
+    let long = FetchKey { topic: TopicKey::Name("n".repeat(250).into()), partition: 0 };
+    let asking = |session, epoch| SessionAsk { named: vec![(long.clone(), POSITION)], ..ask(session, epoch, &[], &[]) };
+    assert_eq!(sessions.begin(Instant(1), asking(id, 1)), Err(ErrorCode::FetchSessionIdNotFound));
+    let (context, partitions) = sessions.begin(Instant(1), asking(0, INITIAL_EPOCH)).unwrap();
+    assert_eq!((context, partitions.len(), sessions.len()), (FetchContext::Sessionless, 1, 0));
+}
