@@ -88,7 +88,7 @@ impl Log {
             let (timestamp, offset) = (header.max_timestamp, header.base_offset.max(start));
             return Some(TimestampSearch::Found { timestamp, offset, leader_epoch });
         }
-        let records = batch()?.records(DECOMPRESSED_BYTES_MAX).ok()?.without_headers();
+        let records = batch()?.records(DECOMPRESSED_BYTES_MAX).ok()?;
         let first =
             records.map_while(Result::ok).find(|record| record.timestamp >= at_or_after && record.offset >= start)?;
         Some(TimestampSearch::Found { timestamp: first.timestamp, offset: first.offset, leader_epoch })

@@ -3,6 +3,10 @@
 use super::{Batch, BatchError, BatchHeader, Compression, TimestampType, records::RecordHead, varint::Reader};
 use crate::{ids::Offset, time::Timestamp};
 
+/// Records and headers of one batch together. Each may be a few bytes in it, and is a hundred for who reads it: the cleaner,
+/// a search by time (P3).
+const PARTS_MAX: usize = 1_000_000;
+
 /// How much a batch may cost.
 #[derive(Clone, Copy, Debug)]
 pub struct BatchLimits {
@@ -74,8 +78,10 @@ fn walk(header: &BatchHeader, records: &[u8], limits: &BatchLimits) -> Result<Ch
         keyless: None,
     };
     let mut reader = Reader::new(records);
+    let mut parts = 0;
     for index in 0..header.record_count {
-        let (head, has_key) = walk_record(&mut reader).ok_or(BatchError::Record(index))?;
+        let (head, has_key, headers) = walk_record(&mut reader).ok_or(BatchError::Record(index))?;
+        parts += 1 + headers;
         if head.offset_delta != index {
             return Err(BatchError::Offsets);
         }
@@ -94,13 +100,14 @@ fn walk(header: &BatchHeader, records: &[u8], limits: &BatchLimits) -> Result<Ch
         }
     }
     match reader.rest().is_empty() {
+        true if parts > PARTS_MAX => Err(BatchError::TooLarge),
         true => Ok(checked),
         false => Err(BatchError::Count),
     }
 }
 
-/// Goes past one record. Says whether it has a key.
-fn walk_record(records: &mut Reader<'_>) -> Option<(RecordHead, bool)> {
+/// Goes past one record. Says whether it has a key, and how many headers.
+fn walk_record(records: &mut Reader<'_>) -> Option<(RecordHead, bool, usize)> {
     let (head, mut reader) = RecordHead::read(records)?;
     let has_key = reader.take_nullable()?.is_some();
     reader.take_nullable()?;
@@ -109,5 +116,5 @@ fn walk_record(records: &mut Reader<'_>) -> Option<(RecordHead, bool)> {
         reader.take_nullable()??;
         reader.take_nullable()?;
     }
-    reader.rest().is_empty().then_some((head, has_key))
+    reader.rest().is_empty().then_some((head, has_key, headers))
 }

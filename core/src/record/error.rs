@@ -24,7 +24,7 @@ pub enum BatchError {
     UnknownCompression,
     /// The compressed bytes do not decompress.
     Compressed,
-    /// They decompress to more than is allowed.
+    /// More bytes once they are decompressed, or more records and headers, than are allowed.
     TooLarge,
     /// A record's own lengths do not add up. The number is its place in the batch.
     Record(i32),
@@ -66,7 +66,7 @@ impl BatchError {
             Self::Sequence => "an idempotent batch has no base sequence",
             Self::UnknownCompression => "the batch names a codec that does not exist",
             Self::Compressed => "the compressed records do not decompress",
-            Self::TooLarge => "the compressed records decompress to more than is allowed",
+            Self::TooLarge => "the batch holds more than is allowed, once it is decompressed",
             Self::Record(_) => "the record's lengths do not add up",
         }
     }

@@ -34,7 +34,6 @@ pub struct Records {
     base_timestamp: Timestamp,
     /// Set where the broker's time stands for every record's own.
     append_time: Option<Timestamp>,
-    has_headers: bool,
 }
 
 impl Records {
@@ -48,13 +47,7 @@ impl Records {
             base_offset: header.base_offset,
             base_timestamp: header.base_timestamp,
             append_time,
-            has_headers: true,
         }
-    }
-
-    /// Headers are neither read nor checked: one may be two bytes in a batch and is 64 in memory (P3).
-    pub fn without_headers(self) -> Self {
-        Self { has_headers: false, ..self }
     }
 
     fn read(&self, records: &mut Reader<'_>) -> Option<Record> {
@@ -62,13 +55,13 @@ impl Records {
         let slice = |field| self.bytes.slice_ref(field);
         let key = reader.take_nullable()?.map(slice);
         let value = reader.take_nullable()?.map(slice);
-        let count = if self.has_headers { reader.take_len()?? } else { 0 };
+        let count = reader.take_len()??;
         let mut headers = Vec::new();
         for _ in 0..count {
             let key = slice(reader.take_nullable()??);
             headers.push(Header { key, value: reader.take_nullable()?.map(slice) });
         }
-        (reader.rest().is_empty() || !self.has_headers).then(|| Record {
+        reader.rest().is_empty().then(|| Record {
             offset: self.base_offset.saturating_add(i64::from(head.offset_delta)),
             timestamp: self.append_time.unwrap_or(Timestamp(self.base_timestamp.0.wrapping_add(head.timestamp_delta))),
             key,

@@ -115,6 +115,16 @@ fn timestamps_outside_the_bounds_name_their_record() {
 }
 
 #[test]
+fn a_million_records_and_headers_are_the_most() {
+    let check = |headers| {
+        let mut builder = BatchBuilder::new(Compression::None);
+        builder.append(Timestamp(1), None, None, &vec![Header { key: Bytes::new(), value: None }; headers]);
+        builder.finish(None).check(&BatchLimits::any_time(ANY)).map(|checked| checked.record_count)
+    };
+    assert_eq!((check(999_999), check(1_000_000)), (Ok(1), Err(BatchError::TooLarge)));
+}
+
+#[test]
 fn a_bomb_is_refused_before_it_is_made() {
     let zeros = vec![0; 4 << 20];
     for codec in &Compression::ALL[1..] {
@@ -210,15 +220,4 @@ proptest! {
             prop_assert!(records.count() <= 6);
         }
     }
-}
-
-#[test]
-fn headers_can_be_passed_over() {
-    let mut builder = BatchBuilder::new(Compression::None);
-    for time in [5, 6] {
-        builder.append(crate::time::Timestamp(time), None, None, &[Header { key: "k".into(), value: None }]);
-    }
-    let records = builder.finish(None).records(100).unwrap().without_headers().map(Result::unwrap);
-    let read: Vec<_> = records.map(|record| (record.offset, record.timestamp.0, record.headers.len())).collect();
-    assert_eq!(read, [(0, 5, 0), (1, 6, 0)]);
 }

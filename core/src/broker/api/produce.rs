@@ -20,7 +20,8 @@
 //! - INVALID_RECORD also for what Kafka takes: offsets that are not consecutive in an uncompressed batch, a delete
 //!   horizon, an idempotent batch without an epoch, bytes behind the batch. INVALID_TIMESTAMP for a batch that says to
 //!   have the time of its append on a topic that keeps its producers'.
-//! - MESSAGE_TOO_LARGE also for a batch whose records are more than 64 MiB, and for zstd above level 19.
+//! - MESSAGE_TOO_LARGE also for a batch whose records are more than 64 MiB, or more than a million with their headers, and for
+//!   zstd above level 19.
 //! - A refusal has more to say: in words, and of the first wrong record only. It does not tell where the log begins.
 //! - acks=1 waits for a commit to storage in `wait/produce` where Kafka's thread would block.
 
