@@ -46,7 +46,7 @@ impl RequestHead {
             decoder.read_tagged_fields().map_err(undecodable)?;
         }
         let body = frame.slice(decoder.offset()..);
-        if api != Api::Produce && body.len() > limits::PLAIN_FRAME_BYTES_MAX {
+        if body.len() > limits::body_bytes_max(api) {
             return Err(HeaderError::Undecodable);
         }
         Ok((Self { api, version, correlation, client_id }, body))
@@ -60,7 +60,7 @@ fn undecodable(_: kafka_wire_core::DecodeError) -> HeaderError {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use bytes::BytesMut;
+    use bytes::{BufMut, BytesMut};
     use kafka_wire::RequestHeader;
     use kafka_wire_core::{ApiVersion, KafkaEncode};
 
@@ -86,6 +86,19 @@ mod tests {
                 assert_eq!((head.client_id.as_deref(), &*body), (client_id, &b"body"[..]));
             }
         }
+    }
+
+    /// P3.
+    #[test]
+    fn a_body_is_as_long_as_its_api_allows() {
+        let is_read = |api: Api, version, mebibytes: usize| {
+            let mut frame = header(api.key(), version, None, 1);
+            frame.put_bytes(0, mebibytes << 20);
+            RequestHead::decode(frame.freeze(), Listener::Client, 100 << 20).is_ok()
+        };
+        assert!(is_read(Api::ElectLeaders, 1, 2) && !is_read(Api::ElectLeaders, 1, 3));
+        assert!(is_read(Api::Metadata, 1, 16) && !is_read(Api::Metadata, 1, 17));
+        assert!(is_read(Api::Produce, 3, 17));
     }
 
     #[test]

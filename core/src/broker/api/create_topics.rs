@@ -11,7 +11,7 @@
 //! Differs from Kafka
 //! - With `validate_only` there is no id; Kafka tells one that nobody will have.
 //! - `segment.bytes` may be as small as 1; Kafka wants 1 MiB.
-//! - A config that Ottla does not honour (`flush.ms`, `segment.index.bytes`, those of tiered storage …) is INVALID_CONFIG.
+//! - A config that Ottla does not honour (`flush.ms`, `segment.index.bytes`, `remote.storage.enable` …) is INVALID_CONFIG.
 //! - A cluster tells every config that was not asked for as a default, wherever its value was set.
 //! - With a timeout of 0 the topic is created all the same; Kafka creates nothing.
 //! - Of two new names that make the same metric the second is refused in one request too.
