@@ -128,7 +128,9 @@ impl Cluster {
         join_all(seats.iter().map(|seat| cluster.serve(seat))).await;
         check_enough(&seats)?;
         join_all(seats.iter().map(|seat| seat.ask(Question::Settled))).await;
-        if cluster.0.reserve.is_some() {
+        // Last, since the brokers need room to start; and before anybody may write, who could take it.
+        if let Some(reserve) = &cluster.0.reserve {
+            reserve.make().await;
             spawn_local(reserve::watch(Rc::downgrade(&cluster.0)));
         }
         Ok(cluster)

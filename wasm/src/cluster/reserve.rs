@@ -18,7 +18,7 @@ use futures::{
 };
 use gloo_timers::future::sleep;
 use ottla_core::{
-    effect::{StorageError, WriteOp},
+    effect::{StorageError, StorageErrorKind, WriteOp},
     error::ErrorCode,
     host::Storage,
 };
@@ -58,6 +58,13 @@ impl Reserve {
         let detail = || Some("no room is left in the browser's storage".to_owned());
         let kept = self.kept.borrow().as_ref().map(|(_, full)| full.clone());
         kept.ok_or_else(|| Refusal::kafka(ErrorCode::KafkaStorageError, detail()))
+    }
+
+    /// Only want of room refuses records. Where the browser fails in another way, the cluster runs with what is there of it.
+    pub async fn make(&self) {
+        if self.keep().await.is_err_and(|why| why.kind == StorageErrorKind::NoSpace) {
+            self.give_up(0).await;
+        }
     }
 
     async fn keep(&self) -> Result<(), StorageError> {
@@ -110,12 +117,6 @@ fn fresh() -> (oneshot::Sender<()>, Full) {
 
 /// Looks after the reserve for as long as the cluster runs.
 pub async fn watch(inner: Weak<Inner>) {
-    if let Some(inner) = inner.upgrade()
-        && let Some(reserve) = &inner.reserve
-        && reserve.keep().await.is_err()
-    {
-        reserve.give_up(0).await;
-    }
     loop {
         sleep(LOOK).await;
         let Some(inner) = inner.upgrade() else { return };

@@ -4,7 +4,7 @@ mod page;
 
 use ottla_wasm::{
     cluster::{Cluster, Open, StartOptions, StorageKind, all_database_names, delete_all},
-    idb::IdbStorage,
+    idb::{Durability, IdbStorage},
 };
 use page::*;
 use wasm_bindgen_test::wasm_bindgen_test;
@@ -129,14 +129,25 @@ async fn a_lost_connection_is_made_again_and_nothing_acknowledged_is_lost() {
         each(&brokers).iter().map(|broker| number(&get(broker, "epoch"))).sum()
     };
     let before = epochs().await;
-    lose_connection();
-    // The client asks again until the broker that comes back has it.
+    lose_connection("ottla-lost-connection.1");
     produce(&cluster, "t", 0, &["two"]).await;
-    let status = cluster.status().await.expect("a status");
-    assert_eq!(text(&get(&status, "state")), "online");
-    assert_eq!(epochs().await, before + 1.0, "one was opened again");
+    // The other two may have been enough for that.
+    let state = async || text(&get(&cluster.status().await.expect("a status"), "state"));
+    until("it was opened again", async || epochs().await == before + 1.0 && state().await == "online").await;
     assert_eq!(values(&read(&cluster, "t", 0).await), ["one", "two"]);
     cluster.stop().await;
+}
+
+#[wasm_bindgen_test]
+async fn a_lost_connection_to_the_room_that_is_kept_back_is_no_want_of_room() {
+    let options = fresh("lost-room").await;
+    lose_connection("ottla-lost-room.room");
+    let cluster = start(&options).await;
+    create_topic(&cluster, "t", 1).await;
+    assert_eq!(produce(&cluster, "t", 0, &["one"]).await, 0);
+    cluster.stop().await;
+    let room = IdbStorage::open_existing("ottla-lost-room.room", Durability::Relaxed).await.expect("it was opened");
+    assert_eq!(room.used(), 0, "it was written after all");
 }
 
 /// I6: what was committed is gone. Nothing may go on as if it never was.

@@ -10,8 +10,9 @@ use wasm_bindgen::{JsCast, JsValue, prelude::wasm_bindgen};
 
 #[wasm_bindgen(inline_js = "
 const transaction = IDBDatabase.prototype.transaction;
-export function lose_connection() {
-  IDBDatabase.prototype.transaction = function () {
+export function lose_connection(name) {
+  IDBDatabase.prototype.transaction = function (...given) {
+    if (this.name !== name) return transaction.apply(this, given);
     IDBDatabase.prototype.transaction = transaction;
     this.close();
     throw new DOMException('as a test wants it', 'InvalidStateError');
@@ -19,8 +20,8 @@ export function lose_connection() {
 }
 ")]
 extern "C" {
-    /// The next transaction finds its database closed.
-    pub fn lose_connection();
+    /// The next transaction of that database finds it closed.
+    pub fn lose_connection(database: &str);
 }
 
 #[derive(Default)]
@@ -84,6 +85,17 @@ pub async fn read(cluster: &Cluster, topic: &str, partition: i32) -> Vec<(Vec<u8
         }
         all.extend(found.iter().map(batch));
     }
+}
+
+/// Waits for what happens by itself, for half a minute.
+pub async fn until(what: &str, is_so: impl AsyncFn() -> bool) {
+    for _ in 0..600 {
+        if is_so().await {
+            return;
+        }
+        gloo_timers::future::TimeoutFuture::new(50).await;
+    }
+    panic!("it never came to this: {what}");
 }
 
 pub fn values(batches: &[(Vec<u8>, Vec<String>)]) -> Vec<String> {
