@@ -1,9 +1,10 @@
 //! Kafka's configuration names as typed tables. One row gives the field, the check of a new value, DescribeConfigs
-//! and the form on the page. A row we do not honour is absent, never silently accepted.
+//! and the form on the page. What we do not honour is absent, unless no client could tell (`inert`).
 
 pub mod batch;
 pub mod broker;
 pub mod consumer;
+pub mod inert;
 pub mod producer;
 pub mod throttled;
 pub mod topic;
@@ -11,6 +12,7 @@ pub mod value;
 
 pub use broker::BrokerConfig;
 pub use consumer::ConsumerConfig;
+pub use inert::InertConfig;
 pub use producer::ProducerConfig;
 pub use topic::TopicConfig;
 

@@ -11,6 +11,7 @@ mod acls;
 mod activation;
 mod brokers;
 pub mod catalog;
+mod config_edit;
 mod configs;
 mod directories;
 mod draft;
@@ -34,7 +35,8 @@ mod topics;
 pub use self::{
     acls::{AccessControlFilter, AccessControlRule},
     brokers::BrokerRegistrationRequest,
-    catalog::{Catalog, Change, ConfigEdit, ConfigOperation, NewTopic, Refused, Topic},
+    catalog::{Catalog, Change, NewTopic, Refused, Topic},
+    config_edit::{ConfigEdit, ConfigOperation},
     configs::ConfigAlteration,
     elect::{Elected, ElectionKind},
     features::{FeatureUpdate, GROUP_VERSION, TRANSACTION_VERSION, UpgradeKind, supported_features},

@@ -19,9 +19,10 @@ pub use self::{
     fetcher::{ReplicaFetch, ReplicaFetched},
     follower::Fetched,
     leader::FollowerPosition,
-    partition::{AppendRefused, Partition},
+    partition::Partition,
     partitions::Partitions,
     placement::{AlteredIsr, IsrProposal, Peers, Placement, ProposedReplica},
     read::Sight,
     throttle::ThrottleRates,
+    validate::AppendRefused,
 };

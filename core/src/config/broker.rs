@@ -5,24 +5,24 @@ use std::time::Duration;
 use super::{
     batch::{CleanupPolicy, CompressionType, TimestampType},
     configs,
-    value::{Limit, Ratio, ReplicaSelector},
+    value::{Limit, Ratio, ReplicaSelector, positive, within},
 };
 
 configs! { BrokerConfig;
     /// Processors: each owns some connections and a response queue.
-    network_threads: u32 = "num.network.threads", true, "3", |count| if *count >= 1 { Ok(()) } else { Err("Value must be at least 1".into()) };
+    network_threads: u32 = "num.network.threads", true, "3", positive;
     /// Handler slots: how many requests may be worked on at once.
-    io_threads: u32 = "num.io.threads", true, "8", |count| match count { 0 => Err("Value must be at least 1".into()), 1..=10_000 => Ok(()), _ => Err("Value must be no more than 10000".into()) };
+    io_threads: u32 = "num.io.threads", true, "8", |count| within((*count).into(), 1, 10_000);
     /// Requests that may wait in the request queue before reading stops.
-    queued_requests_max: u32 = "queued.max.requests", false, "500", |count| if *count >= 1 { Ok(()) } else { Err("Value must be at least 1".into()) };
+    queued_requests_max: u32 = "queued.max.requests", false, "500", positive;
     /// Largest frame that is read.
-    request_bytes_max: u32 = "socket.request.max.bytes", false, "104857600", |bytes| if *bytes >= 1 { Ok(()) } else { Err("Value must be at least 1".into()) };
+    request_bytes_max: u32 = "socket.request.max.bytes", false, "104857600", positive;
     /// A connection silent for this long is closed.
     connection_idle_max: Duration = "connections.max.idle.ms", false, "600000";
     /// Partitions of a topic that is created without saying how many.
-    partitions_default: i32 = "num.partitions", false, "1", |count| if *count >= 1 { Ok(()) } else { Err("Value must be at least 1".into()) };
+    partitions_default: i32 = "num.partitions", false, "1", positive;
     /// Replicas of a topic that is created without saying how many.
-    replication_factor_default: i32 = "default.replication.factor", false, "1", |factor| if (1..=i32::from(i16::MAX)).contains(factor) { Ok(()) } else { Err("Value must be at least 1".into()) };
+    replication_factor_default: i32 = "default.replication.factor", false, "1", |factor| within((*factor).into(), 1, i16::MAX.into());
     /// Whether asking for a missing topic creates it.
     auto_create_topics: bool = "auto.create.topics.enable", false, "true";
     /// Of topics that do not set `cleanup.policy`.
@@ -32,7 +32,7 @@ configs! { BrokerConfig;
     /// Of topics that do not set `min.compaction.lag.ms`.
     compaction_lag_min: Duration = "log.cleaner.min.compaction.lag.ms", true, "0";
     /// Of topics that do not set `max.compaction.lag.ms`.
-    compaction_lag_max: Duration = "log.cleaner.max.compaction.lag.ms", true, "9223372036854775807", |lag| if !lag.is_zero() { Ok(()) } else { Err("Value must be at least 1".into()) };
+    compaction_lag_max: Duration = "log.cleaner.max.compaction.lag.ms", true, "9223372036854775807", positive;
     /// Of topics that do not set `delete.retention.ms`.
     delete_retention: Duration = "log.cleaner.delete.retention.ms", true, "86400000";
     /// How often logs are looked for that are worth compacting, while there are none.
@@ -44,15 +44,19 @@ configs! { BrokerConfig;
     /// Of topics that do not set `retention.ms`. In Kafka `log.retention.minutes` and `.hours` stand behind it.
     retention: Limit = "log.retention.ms", true, "604800000";
     /// Of topics that do not set `segment.bytes`.
-    segment_bytes: u32 = "log.segment.bytes", true, "1073741824", |bytes| if *bytes >= 1 { Ok(()) } else { Err("Value must be at least 1".into()) };
+    segment_bytes: u32 = "log.segment.bytes", true, "1073741824", positive;
     /// Of topics that do not set `segment.ms`. In Kafka `log.roll.hours` stands behind it.
-    segment_age: Duration = "log.roll.ms", true, "604800000", |age| if !age.is_zero() { Ok(()) } else { Err("Value must be at least 1".into()) };
+    segment_age: Duration = "log.roll.ms", true, "604800000", positive;
+    /// Of topics that do not set `segment.jitter.ms`. In Kafka `log.roll.jitter.hours` stands behind it.
+    segment_jitter: Duration = "log.roll.jitter.ms", true, "0";
+    /// Of topics that do not set `segment.index.bytes`.
+    segment_index_bytes: i32 = "log.index.size.max.bytes", true, "10485760", |bytes| within((*bytes).into(), 4, i64::MAX);
     /// Of topics that do not set `max.message.bytes`.
     message_bytes_max: u32 = "message.max.bytes", true, "1048588";
     /// Of topics that do not set `flush.messages`.
-    flush_messages: u64 = "log.flush.interval.messages", true, "9223372036854775807", |count| if *count >= 1 { Ok(()) } else { Err("Value must be at least 1".into()) };
+    flush_messages: u64 = "log.flush.interval.messages", true, "9223372036854775807", positive;
     /// Of topics that do not set their own.
-    min_in_sync_replicas: u32 = "min.insync.replicas", true, "1", |count| if *count >= 1 { Ok(()) } else { Err("Value must be at least 1".into()) };
+    min_in_sync_replicas: u32 = "min.insync.replicas", true, "1", positive;
     /// A replica that has not had everything for so long is not in sync.
     replica_lag_max: Duration = "replica.lag.time.max.ms", false, "30000";
     /// Bytes per second to throttled replicas that are not in sync (`leader.replication.throttled.replicas` of their topic).
@@ -74,15 +78,15 @@ configs! { BrokerConfig;
     /// Of topics that do not set `message.timestamp.after.max.ms`.
     timestamp_after_max: Duration = "log.message.timestamp.after.max.ms", true, "3600000";
     /// Partitions of `__consumer_offsets`: as many coordinators share the groups.
-    offsets_partitions: i32 = "offsets.topic.num.partitions", false, "50", |count| if *count >= 1 { Ok(()) } else { Err("Value must be at least 1".into()) };
+    offsets_partitions: i32 = "offsets.topic.num.partitions", false, "50", positive;
     /// Replicas of `__consumer_offsets`, where as many brokers are there.
-    offsets_replication_factor: i16 = "offsets.topic.replication.factor", false, "3", |count| if *count >= 1 { Ok(()) } else { Err("Value must be at least 1".into()) };
+    offsets_replication_factor: i16 = "offsets.topic.replication.factor", false, "3", positive;
     /// `segment.bytes` of `__consumer_offsets`.
-    offsets_segment_bytes: u32 = "offsets.topic.segment.bytes", false, "104857600", |count| if *count >= 1 { Ok(()) } else { Err("Value must be at least 1".into()) };
+    offsets_segment_bytes: u32 = "offsets.topic.segment.bytes", false, "104857600", positive;
     /// How long a group's offsets are kept once it has no members, or does not read their topic any more.
-    offsets_retention_minutes: u32 = "offsets.retention.minutes", false, "10080", |count| if *count >= 1 { Ok(()) } else { Err("Value must be at least 1".into()) };
+    offsets_retention_minutes: u32 = "offsets.retention.minutes", false, "10080", positive;
     /// How often offsets that are kept for too long are looked for.
-    offsets_retention_check: Duration = "offsets.retention.check.interval.ms", false, "600000", |check| if !check.is_zero() { Ok(()) } else { Err("Value must be at least 1".into()) };
+    offsets_retention_check: Duration = "offsets.retention.check.interval.ms", false, "600000", positive;
     /// What a client may keep with an offset.
     offset_metadata_bytes_max: u32 = "offset.metadata.max.bytes", false, "4096";
     /// In milliseconds, as those below: members may not ask to be given up sooner.
@@ -92,21 +96,21 @@ configs! { BrokerConfig;
     /// How long the first member of an empty group waits for others.
     group_initial_rebalance_delay: u32 = "group.initial.rebalance.delay.ms", false, "3000";
     /// Members of one group.
-    group_members_max: u32 = "group.max.size", false, "2147483647", |count| if *count >= 1 { Ok(()) } else { Err("Value must be at least 1".into()) };
+    group_members_max: u32 = "group.max.size", false, "2147483647", positive;
     /// Partitions of `__transaction_state`: as many coordinators share the transactional ids.
-    transactions_partitions: i32 = "transaction.state.log.num.partitions", false, "50", |count| if *count >= 1 { Ok(()) } else { Err("Value must be at least 1".into()) };
+    transactions_partitions: i32 = "transaction.state.log.num.partitions", false, "50", positive;
     /// Replicas of `__transaction_state`, where as many brokers are there.
-    transactions_replication_factor: i16 = "transaction.state.log.replication.factor", false, "3", |count| if *count >= 1 { Ok(()) } else { Err("Value must be at least 1".into()) };
+    transactions_replication_factor: i16 = "transaction.state.log.replication.factor", false, "3", positive;
     /// `min.insync.replicas` of `__transaction_state`, as far as it has replicas.
-    transactions_min_in_sync: u32 = "transaction.state.log.min.isr", false, "2", |count| if *count >= 1 { Ok(()) } else { Err("Value must be at least 1".into()) };
+    transactions_min_in_sync: u32 = "transaction.state.log.min.isr", false, "2", positive;
     /// `segment.bytes` of `__transaction_state`.
-    transactions_segment_bytes: u32 = "transaction.state.log.segment.bytes", false, "104857600", |count| if *count >= 1 { Ok(()) } else { Err("Value must be at least 1".into()) };
+    transactions_segment_bytes: u32 = "transaction.state.log.segment.bytes", false, "104857600", positive;
     /// In milliseconds: no producer may keep a transaction open for longer.
-    transaction_timeout_max: u32 = "transaction.max.timeout.ms", false, "900000", |count| if *count >= 1 { Ok(()) } else { Err("Value must be at least 1".into()) };
+    transaction_timeout_max: u32 = "transaction.max.timeout.ms", false, "900000", positive;
     /// In milliseconds, as those below: how often transactions that are open for too long are looked for.
-    transaction_timeout_check: u32 = "transaction.abort.timed.out.transaction.cleanup.interval.ms", false, "10000", |time| if *time >= 1 { Ok(()) } else { Err("Value must be at least 1".into()) };
+    transaction_timeout_check: u32 = "transaction.abort.timed.out.transaction.cleanup.interval.ms", false, "10000", positive;
     /// How long a transactional id is remembered that nobody uses.
-    transactional_id_expiration: u32 = "transactional.id.expiration.ms", false, "604800000", |time| if *time >= 1 { Ok(()) } else { Err("Value must be at least 1".into()) };
+    transactional_id_expiration: u32 = "transactional.id.expiration.ms", false, "604800000", positive;
     /// How often such ids are looked for.
-    transactional_id_expiration_check: u32 = "transaction.remove.expired.transaction.cleanup.interval.ms", false, "3600000", |time| if *time >= 1 { Ok(()) } else { Err("Value must be at least 1".into()) };
+    transactional_id_expiration_check: u32 = "transaction.remove.expired.transaction.cleanup.interval.ms", false, "3600000", positive;
 }

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use super::{
     ConfigError, configs,
-    value::{Kind, Value},
+    value::{Kind, Value, positive},
 };
 
 /// Where a partition is read from that the group has not read, or no longer can from where it was (`auto.offset.reset`).
@@ -88,17 +88,13 @@ configs! { ConsumerConfig;
     /// Bytes of one partition in an answer.
     partition_bytes_max: u32 = "max.partition.fetch.bytes", false, "1048576";
     /// After this without a poll the application counts as stuck, and others read what it had.
-    poll_interval_max: Duration = "max.poll.interval.ms", false, "300000", |time| at_least_one(time.as_millis() as u64);
+    poll_interval_max: Duration = "max.poll.interval.ms", false, "300000", positive;
     /// Records that one poll gives.
-    poll_records_max: u32 = "max.poll.records", false, "500", |count| at_least_one(u64::from(*count));
+    poll_records_max: u32 = "max.poll.records", false, "500", positive;
     /// How members of a classic group can have their partitions assigned.
     assignors: Assignors = "partition.assignment.strategy", false, "org.apache.kafka.clients.consumer.RangeAssignor,org.apache.kafka.clients.consumer.CooperativeStickyAssignor";
     /// After this without a heartbeat others read what the member of a classic group had.
     session_timeout: Duration = "session.timeout.ms", false, "45000";
-}
-
-fn at_least_one(value: u64) -> Result<(), String> {
-    if value >= 1 { Ok(()) } else { Err("Value must be at least 1".to_owned()) }
 }
 
 impl ConsumerConfig {

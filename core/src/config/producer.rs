@@ -7,7 +7,7 @@ use super::{
     ConfigError,
     batch::Compression,
     configs,
-    value::{Kind, Value},
+    value::{Kind, Value, positive},
 };
 
 /// When a batch counts as kept.
@@ -50,7 +50,7 @@ configs! { ProducerConfig;
     /// How long a record may wait for its topic to be known and for room in the buffer.
     block_max: Duration = "max.block.ms", false, "60000";
     /// Requests to one broker that are not answered.
-    in_flight_max: u32 = "max.in.flight.requests.per.connection", false, "5", |count| if *count >= 1 { Ok(()) } else { Err("Value must be at least 1".into()) };
+    in_flight_max: u32 = "max.in.flight.requests.per.connection", false, "5", positive;
     /// Bytes of a record, and of the batches that travel in one request.
     request_bytes_max: u32 = "max.request.size", false, "1048576";
     /// Whether partitions whose batches pile up are chosen less often.

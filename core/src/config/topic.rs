@@ -7,7 +7,7 @@ use super::{
     batch::{CleanupPolicy, CompressionType, TimestampType},
     configs,
     throttled::ThrottledReplicas,
-    value::{Limit, Ratio},
+    value::{Limit, Ratio, positive, within},
 };
 
 /// The topic that groups and their offsets are kept in.
@@ -28,7 +28,7 @@ configs! { TopicConfig;
     /// Records stay for so long before compaction may take them.
     compaction_lag_min: Duration = "min.compaction.lag.ms", true, "0";
     /// After so long a log is compacted, however little of it is new.
-    compaction_lag_max: Duration = "max.compaction.lag.ms", true, "9223372036854775807", |lag| if !lag.is_zero() { Ok(()) } else { Err("Value must be at least 1".into()) };
+    compaction_lag_max: Duration = "max.compaction.lag.ms", true, "9223372036854775807", positive;
     /// How long records without a value are kept for readers to see that their key is gone.
     delete_retention: Duration = "delete.retention.ms", true, "86400000";
     /// How much of the log is kept: up to this many bytes per partition, whole segments at a time.
@@ -36,15 +36,19 @@ configs! { TopicConfig;
     /// How long records are kept, by the largest timestamp of their segment.
     retention: Limit = "retention.ms", true, "604800000";
     /// Size at which the active segment is sealed and a new one begins.
-    segment_bytes: u32 = "segment.bytes", true, "1073741824", |bytes| if *bytes >= 1 { Ok(()) } else { Err("Value must be at least 1".into()) };
+    segment_bytes: u32 = "segment.bytes", true, "1073741824", positive;
     /// Age at which the active segment is sealed even when it is not full.
-    segment_age: Duration = "segment.ms", true, "604800000", |age| if !age.is_zero() { Ok(()) } else { Err("Value must be at least 1".into()) };
+    segment_age: Duration = "segment.ms", true, "604800000", positive;
+    /// Up to so much is taken off `segment.ms` for each segment, so that not all partitions roll at once.
+    segment_jitter: Duration = "segment.jitter.ms", true, "0";
+    /// Size of an index at which its segment is sealed.
+    segment_index_bytes: i32 = "segment.index.bytes", true, "10485760", |bytes| within((*bytes).into(), 4, i64::MAX);
     /// Largest record batch that is taken, after compression.
     message_bytes_max: u32 = "max.message.bytes", true, "1048588";
     /// Records appended before a flush. 1 means: acknowledge only what is committed to storage.
-    flush_messages: u64 = "flush.messages", true, "9223372036854775807", |count| if *count >= 1 { Ok(()) } else { Err("Value must be at least 1".into()) };
+    flush_messages: u64 = "flush.messages", true, "9223372036854775807", positive;
     /// Replicas that must hold a record before `acks=all` is answered.
-    min_in_sync_replicas: u32 = "min.insync.replicas", true, "1", |count| if *count >= 1 { Ok(()) } else { Err("Value must be at least 1".into()) };
+    min_in_sync_replicas: u32 = "min.insync.replicas", true, "1", positive;
     /// Whether a replica that is not in sync may lead where no other can: what only the others had is lost.
     unclean_leader_election: bool = "unclean.leader.election.enable", true, "false";
     /// The codec that batches are stored with; `producer` keeps what was sent.
@@ -62,7 +66,7 @@ configs! { TopicConfig;
 }
 
 /// Topic configs and the broker's configs that stand in for them (`ServerTopicConfigSynonyms`). Throttles have none.
-const SYNONYMS: [(&str, &str); 17] = [
+const SYNONYMS: [(&str, &str); 19] = [
     ("cleanup.policy", "log.cleanup.policy"),
     ("min.cleanable.dirty.ratio", "log.cleaner.min.cleanable.ratio"),
     ("min.compaction.lag.ms", "log.cleaner.min.compaction.lag.ms"),
@@ -72,6 +76,8 @@ const SYNONYMS: [(&str, &str); 17] = [
     ("retention.ms", "log.retention.ms"),
     ("segment.bytes", "log.segment.bytes"),
     ("segment.ms", "log.roll.ms"),
+    ("segment.jitter.ms", "log.roll.jitter.ms"),
+    ("segment.index.bytes", "log.index.size.max.bytes"),
     ("max.message.bytes", "message.max.bytes"),
     ("flush.messages", "log.flush.interval.messages"),
     ("min.insync.replicas", "min.insync.replicas"),

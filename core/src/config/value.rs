@@ -38,6 +38,20 @@ pub fn items(text: &str) -> impl Iterator<Item = &str> {
     text.split(',').map(str::trim).filter(|item| !item.is_empty())
 }
 
+/// The check of a count, or of a time in milliseconds, that cannot be nothing.
+pub fn positive<N: Default + PartialOrd>(number: &N) -> Result<(), String> {
+    if *number > N::default() { Ok(()) } else { Err("Value must be at least 1".to_owned()) }
+}
+
+/// The check of a number that has a range (`ConfigDef.Range`).
+pub fn within(number: i64, least: i64, most: i64) -> Result<(), String> {
+    match number {
+        _ if number < least => Err(format!("Value must be at least {least}")),
+        _ if number > most => Err(format!("Value must be no more than {most}")),
+        _ => Ok(()),
+    }
+}
+
 /// A type that stands in a table. What is wrong with a text is said in Kafka's words (`ConfigDef`).
 pub trait Value: Sized {
     const KIND: Kind;
@@ -144,9 +158,17 @@ impl Value for Ratio {
         }
     }
     fn print(&self) -> String {
-        // As Java writes it: 1.0, not 1.
-        format!("{:?}", self.0)
+        print_double(self.0)
     }
+}
+
+/// As Java's `Double.toString` does: digits from a thousandth up to ten millions, powers of ten beyond.
+pub fn print_double(number: f64) -> String {
+    if number == 0.0 || (1e-3..1e7).contains(&number.abs()) {
+        return format!("{number:?}");
+    }
+    let scientific = format!("{number:E}");
+    if scientific.contains('.') { scientific } else { scientific.replace('E', ".0E") }
 }
 
 /// A limit that may be absent, written as -1.

@@ -3,7 +3,7 @@
 //! A decision changes the catalog at once and tells what else must change; the broker carries that out, puts the
 //! document (synced) and answers its client when the document is durable. What nobody was told may be lost with it.
 
-pub(in crate::controller) mod configs;
+mod configs;
 pub mod document;
 mod follow;
 mod partitions;
@@ -19,7 +19,6 @@ use crate::{
     sorted::SortedMap,
 };
 
-pub use configs::{ConfigEdit, ConfigOperation};
 use follow::Followed;
 pub use follow::{CLIENT_LISTENER, ToldBroker};
 pub use topics::{NewTopic, check_topic_name};

@@ -4,10 +4,8 @@ use std::sync::Arc;
 
 use super::{
     Controller, Decision,
-    catalog::{
-        ConfigEdit, ConfigOperation, Refused, check_topic_name,
-        configs::{edited_broker, edited_topic},
-    },
+    catalog::{Refused, check_topic_name},
+    config_edit::{ConfigEdit, ConfigOperation, edited_broker, edited_topic},
     draft::Draft,
     features::ELIGIBLE_LEADER_REPLICAS,
     image::{ConfigResource, Image, ResourceKind},

@@ -59,9 +59,9 @@ pub fn ongoing_reassignments(
     image: &Image,
     asked: Option<&[(String, Vec<PartitionIndex>)]>,
 ) -> Vec<OngoingReassignment> {
-    let is_asked = |topic: &str, partition: PartitionIndex| {
-        asked.is_none_or(|asked| asked.iter().any(|(name, indexes)| name == topic && indexes.contains(&partition)))
-    };
+    let asked: Option<SortedSet<(&str, PartitionIndex)>> = asked
+        .map(|asked| asked.iter().flat_map(|(name, indexes)| indexes.iter().map(|index| (&**name, *index))).collect());
+    let is_asked = |topic, partition| asked.as_ref().is_none_or(|asked| asked.contains(&(topic, partition)));
     let topics = image.topics().iter();
     let all =
         topics.flat_map(|topic| topic.partitions().iter().map(move |(index, partition)| (topic, *index, partition)));

@@ -4,7 +4,8 @@ use std::sync::Arc;
 
 use super::{
     Controller, Decision,
-    catalog::{NewTopic, Refused, check_topic_name, configs::checked_topic_config},
+    catalog::{NewTopic, Refused, check_topic_name},
+    config_edit::checked_topic_config,
     draft::Draft,
     image::{PartitionRegistration, Topics},
     partitions::{check_assignment, check_numbered, new_partition},

@@ -11,7 +11,7 @@ use crate::{
     error::ErrorCode,
     ids::*,
     log::{ColdRange, Log, LogDir, Read},
-    record::{Batch, BatchError, internal::TransactionMarker},
+    record::{Batch, BatchError, DECOMPRESSED_BYTES_MAX, internal::TransactionMarker},
     replica::Partition,
     time::Instant,
     turn::Turn,
@@ -19,8 +19,6 @@ use crate::{
 
 /// Bytes that are read at once. A batch may be larger.
 const READ_BYTES: u32 = 1024 * 1024;
-/// No batch of this topic decompresses to more.
-const BATCH_BYTES_MAX: usize = 64 * 1024 * 1024;
 /// Until it is tried again where storage gave nothing.
 const REST: Duration = Duration::from_secs(1);
 
@@ -88,7 +86,7 @@ impl<S: Shard> Loader<S> {
                 read.into_iter().for_each(|read| self.know(header.base_offset, read));
             } else {
                 let producer = header.is_transactional().then_some((header.producer_id, header.producer_epoch));
-                for record in batch.records(BATCH_BYTES_MAX)? {
+                for record in batch.records(DECOMPRESSED_BYTES_MAX)? {
                     let record = record?;
                     let key = record.key.unwrap_or_default();
                     // One that cannot be read is of a Kafka to come: this coordinator cannot know what it says.

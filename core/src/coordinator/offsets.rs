@@ -7,6 +7,7 @@ use crate::{
     error::ErrorCode,
     ids::*,
     record::internal::{OffsetsRecord, offsets::OffsetCommitValue},
+    sorted::SortedSet,
     time::{Now, Timestamp},
 };
 
@@ -119,19 +120,21 @@ impl Coordinator {
             Some(group) if !group.is_empty() && !group.has_consumers() => return Err(ErrorCode::NonEmptyGroup),
             _ => {}
         }
-        let is_read = |topic: &str| {
+        let is_read = |topic: &&str| {
             classic.is_some_and(|group| group.is_subscribed_to(topic))
                 || consumers.is_some_and(|group| group.is_subscribed_to(topic))
         };
-        let result = |(topic, _): &(Arc<str>, _)| match is_read(topic) {
+        // P3: members are looked through once for a topic, however many of its partitions are named.
+        let named: SortedSet<&str> = partitions.iter().map(|(topic, _)| &**topic).collect();
+        let read: SortedSet<&str> = named.iter().copied().filter(is_read).collect();
+        let result = |(topic, _): &(Arc<str>, _)| match read.contains(&**topic) {
             true => Err(ErrorCode::GroupSubscribedToTopic),
             false => Ok(()),
         };
         let results = partitions.iter().map(result).collect();
-        let is_asked = |topic: &Arc<str>, partition| {
-            !is_read(topic) && partitions.iter().any(|(asked, index)| asked == topic && *index == partition)
-        };
-        let records: Vec<_> = self.forgotten_offsets(id, |(topic, partition), _| is_asked(topic, *partition)).collect();
+        let asked: SortedSet<(Arc<str>, PartitionIndex)> =
+            partitions.iter().filter(|named| result(named).is_ok()).cloned().collect();
+        let records: Vec<_> = self.forgotten_offsets(id, |partition, _| asked.contains(partition)).collect();
         if !records.is_empty() {
             self.decisions.push(Decision::new(records, Due::Asked(request)));
         }

@@ -8,8 +8,6 @@ use crate::{ids::Offset, runs::Runs, time::Timestamp};
 
 /// Bytes of log between two entries (`index.interval.bytes`).
 pub const INTERVAL_BYTES: u64 = 4096;
-/// Size of a full index (`segment.index.bytes`).
-const FULL_BYTES: u64 = 10 * 1024 * 1024;
 
 /// The batch whose last offset is `base + relative` begins at `position`.
 #[derive(Clone, Copy, Debug)]
@@ -73,8 +71,8 @@ impl OffsetIndex {
         self.entries.is_empty()
     }
 
-    pub fn is_full(&self) -> bool {
-        (self.entries.end() + 1) * Self::ENTRY_BYTES > FULL_BYTES
+    pub fn is_full(&self, bytes_max: u64) -> bool {
+        (self.entries.end() + 1) * Self::ENTRY_BYTES > bytes_max
     }
 
     pub fn truncate(&mut self, len: u32) {
@@ -180,9 +178,9 @@ impl TimeIndex {
         self.entries.is_empty()
     }
 
-    pub fn is_full(&self) -> bool {
+    pub fn is_full(&self, bytes_max: u64) -> bool {
         // One entry is kept free for sealing.
-        (self.entries.end() + 2) * Self::ENTRY_BYTES > FULL_BYTES
+        (self.entries.end() + 2) * Self::ENTRY_BYTES > bytes_max
     }
 
     pub fn truncate(&mut self, len: u32) {

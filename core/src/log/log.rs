@@ -33,9 +33,9 @@ use crate::{
 pub struct Appended {
     pub base_offset: Offset,
     pub last_offset: Offset,
-    /** Set when the topic stamps records at append, and of what was here already. */
+    /// Set when the topic stamps records at append, and of what was here already.
     pub append_time: Option<Timestamp>,
-    /** The batch was here already (idempotent producer). */
+    /// The batch was here already (idempotent producer).
     pub is_duplicate: bool,
 }
 
@@ -295,15 +295,13 @@ impl Log {
     /// Appends a batch that has its offset, the log's end, and its epoch.
     pub(super) fn append_placed(&mut self, turn: &mut Turn<'_>, dir: &mut LogDir, config: &TopicConfig, batch: &Batch) {
         let header = *batch.header();
-        let segment_bytes = u64::from(config.segment_bytes).min(SEGMENT_BYTES_MAX);
         let mut ops = Vec::with_capacity(4);
         if !self.has_metadata {
             ops.push(self.metadata());
         }
         let mut pending =
             Pending { end: 0, segment: self.active.mark(), has_rolled: false, has_begun_epoch: false, producer: None };
-        let age_ms = i64::try_from(config.segment_age.as_millis()).unwrap_or(i64::MAX);
-        let limits = RollLimits { bytes: segment_bytes, age_ms, now: turn.now.wall };
+        let limits = RollLimits::new(config, self.id, self.active.base_offset(), turn.now.wall);
         if self.active.is_full_for(&header, header.last_offset(), &limits) {
             pending.has_rolled = self.roll_into(turn, &mut ops);
         }
@@ -318,7 +316,9 @@ impl Log {
         self.write(dir, batch, &header, &mut ops);
         self.log_end = header.last_offset() + 1;
         pending.end = self.log_end;
-        let sync = config.flush_messages == 1 || pending.has_rolled;
+        // Counted by offsets: never more than `flush.messages` records lie behind the last flush.
+        let flushes_before = |offset: Offset| offset as u64 / config.flush_messages;
+        let sync = flushes_before(header.base_offset) != flushes_before(self.log_end) || pending.has_rolled;
         self.pending.push_back(pending);
         dir.enqueue(ops, Some(Mark::LogEnd(self.id, self.log_end)), sync);
     }

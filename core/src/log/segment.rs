@@ -1,14 +1,18 @@
 //! One segment of a log: a `.log` file and its two indexes, up to what was appended (not yet: committed).
 
+use std::time::Duration;
+
 use super::{
     aborted::{AbortedTransaction, AbortedTransactions},
     index::{INTERVAL_BYTES, OffsetIndex, TimeIndex, relative},
     layout::{self, LogFile},
 };
 use crate::{
+    config::TopicConfig,
     effect::{FileName, Frame, WriteOp},
-    ids::Offset,
+    ids::{Offset, TopicPartition},
     record::BatchHeader,
+    rng::Rng,
     time::Timestamp,
 };
 
@@ -179,8 +183,8 @@ impl Segment {
         !self.is_empty()
             && (self.state.size + batch.size() as u64 > limits.bytes
                 || age > limits.age_ms
-                || self.offsets.is_full()
-                || self.times.is_full())
+                || self.offsets.is_full(limits.index_bytes)
+                || self.times.is_full(limits.index_bytes))
     }
 
     /// Adds a batch that is at its offset, and to `ops` what storage has to do for it.
@@ -290,6 +294,19 @@ impl Segment {
 #[derive(Clone, Copy, Debug)]
 pub struct RollLimits {
     pub bytes: u64,
+    pub index_bytes: u64,
     pub age_ms: i64,
     pub now: Timestamp,
+}
+
+impl RollLimits {
+    /// Of the segment that begins at `base`. Its jitter is drawn from which one it is, so that nothing has to be kept of it.
+    pub fn new(config: &TopicConfig, id: TopicPartition, base: Offset, now: Timestamp) -> Self {
+        let millis = |time: Duration| i64::try_from(time.as_millis()).unwrap_or(i64::MAX);
+        let (age, jitter_max) = (millis(config.segment_age), millis(config.segment_jitter.min(config.segment_age)));
+        let seed = u128::from_be_bytes(id.topic.0) as u64 ^ (id.partition as u64).rotate_right(20) ^ base as u64;
+        let jitter = if jitter_max > 0 { Rng::new(seed).below(jitter_max as u64) as i64 } else { 0 };
+        let bytes = u64::from(config.segment_bytes).min(SEGMENT_BYTES_MAX);
+        Self { bytes, index_bytes: config.segment_index_bytes as u64, age_ms: age - jitter, now }
+    }
 }

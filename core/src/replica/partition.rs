@@ -14,7 +14,7 @@ use super::{
     AlteredIsr, IsrProposal, Peers, Placement,
     follower::Mending,
     leader::{FollowerPosition, Leader},
-    validate::{Valid, validate},
+    validate::{AppendRefused, Valid, validate},
 };
 use crate::{
     config::TopicConfig,
@@ -483,19 +483,4 @@ pub(super) fn moved(turn: &mut Turn<'_>, id: TopicPartition, high_watermark: &mu
         turn.note(Event::HighWatermarkMoved { topic, partition, from, to });
     }
     from != to
-}
-
-/// Why a batch was not appended: what Kafka's ProduceResponse carries for it.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct AppendRefused {
-    pub error: ErrorCode,
-    /** Which record, and why: `record_errors` from version 8 on. */
-    pub record: Option<(i32, &'static str)>,
-    pub message: Option<String>,
-}
-
-impl From<ErrorCode> for AppendRefused {
-    fn from(error: ErrorCode) -> Self {
-        Self { error, record: None, message: None }
-    }
 }

@@ -1,6 +1,5 @@
 //! What a leader takes from a client, and what it makes of it (Kafka's `LogValidator`).
 
-use super::AppendRefused;
 use crate::{config::TopicConfig, error::ErrorCode, record::*, time::Timestamp};
 
 /// A batch as it will be kept, and when it was stamped if the topic wants that.
@@ -8,6 +7,21 @@ use crate::{config::TopicConfig, error::ErrorCode, record::*, time::Timestamp};
 pub(super) struct Valid {
     pub(super) batch: Batch,
     pub(super) append_time: Option<Timestamp>,
+}
+
+/// Why a batch was not appended: what Kafka's ProduceResponse carries for it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct AppendRefused {
+    pub error: ErrorCode,
+    /// Which record, and why: `record_errors` from version 8 on.
+    pub record: Option<(i32, &'static str)>,
+    pub message: Option<String>,
+}
+
+impl From<ErrorCode> for AppendRefused {
+    fn from(error: ErrorCode) -> Self {
+        Self { error, record: None, message: None }
+    }
 }
 
 /// `partition`: its name, for people.

@@ -11,7 +11,8 @@
 //! Differs from Kafka
 //! - With `validate_only` there is no id; Kafka tells one that nobody will have.
 //! - `segment.bytes` may be as small as 1; Kafka wants 1 MiB.
-//! - A config that Ottla does not honour (`flush.ms`, `segment.index.bytes`, `remote.storage.enable` …) is INVALID_CONFIG.
+//! - Configs that no client sees at work (`flush.ms`, `preallocate`, `index.interval.bytes` …) are kept and change nothing.
+//! - `max.decompressed.message.bytes` and `errors.deadletterqueue.group.enable` are INVALID_CONFIG.
 //! - A cluster tells every config that was not asked for as a default, wherever its value was set.
 //! - With a timeout of 0 the topic is created all the same; Kafka creates nothing.
 //! - Of two new names that make the same metric the second is refused in one request too.
@@ -31,7 +32,7 @@ use super::{
 };
 use crate::{
     broker::{Topics, decide::Due},
-    config::TopicConfig,
+    config::{InertConfig, TopicConfig},
     controller::{Change, Controller, CreatedTopic, Decision, NewTopic, Refused, Topic, catalog::check_topic_name},
     error::ErrorCode,
     ids::BrokerId,
@@ -126,14 +127,15 @@ fn told_configs(
     config: &TopicConfig,
     source: impl Fn(&'static str) -> ConfigSource,
 ) -> Vec<CreatableTopicConfigs> {
-    let told = TopicConfig::ROWS.iter().map(|row| {
-        let (value, source) = match asked.configs.iter().rfind(|own| &*own.name == row.name) {
+    let names = TopicConfig::ROWS.iter().map(|row| row.name).chain(InertConfig::ROWS.iter().map(|row| row.name));
+    let told = names.filter_map(|name| {
+        let (value, source) = match asked.configs.iter().rfind(|own| &*own.name == name) {
             Some(own) => (own.value.clone(), ConfigSource::DynamicTopic),
-            None => (config.get(row.name).map(StrBytes::from), source(row.name)),
+            None => (Some(StrBytes::from(config.get(name)?)), source(name)),
         };
         let mut told = CreatableTopicConfigs::default();
-        (told.name, told.value, told.config_source) = (StrBytes::from(row.name), value, source as i8);
-        told
+        (told.name, told.value, told.config_source) = (StrBytes::from(name), value, source as i8);
+        Some(told)
     });
     told.collect()
 }

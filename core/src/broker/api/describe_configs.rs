@@ -9,9 +9,9 @@
 //! - 1 synonyms · 3 types and documentation · 4 flexible
 //!
 //! Differs from Kafka
-//! - Only configs that Ottla honours are there.
+//! - Only configs that Ottla honours are there, and of a topic those without effect that are set.
 //! - Groups, client metrics and loggers have no configs: INVALID_REQUEST.
-//! - `log.retention.ms` and `log.roll.ms` have defaults; Kafka's are null, and those in hours count.
+//! - `log.retention.ms`, `log.roll.ms` and `log.roll.jitter.ms` have defaults; Kafka's are null, and those in hours count.
 //! - `min.insync.replicas` is by default what it is by default: Kafka sets it for the cluster when it learns of eligible
 //!   leader replicas (KIP-966).
 //! - A refusal comes with a reason in words where Kafka's has none.
@@ -27,7 +27,7 @@ use kafka_wire_core::StrBytes;
 use super::{Ask, Handled, Named};
 use crate::{
     broker::Topics,
-    config::{BrokerConfig, ConfigRow, TopicConfig, value::Kind},
+    config::{BrokerConfig, ConfigRow, InertConfig, TopicConfig, value::Kind},
     controller::{Catalog, Refused, Topic, catalog::check_topic_name, image::ConfigResource},
     error::ErrorCode,
     turn::Turn,
@@ -94,7 +94,9 @@ impl Topics {
                 };
                 let topic = catalog.topic_named(name).ok_or_else(unknown)?;
                 let rows = TopicConfig::ROWS.iter().filter(|row| is_asked(row.name));
-                Ok(rows.map(|row| tell.row(row, topic_layers(catalog, topic, row.name))).collect())
+                let told = rows.map(|row| tell.row(row, topic_layers(catalog, topic, row.name)));
+                let inert = InertConfig::ROWS.iter().filter(|row| is_asked(row.name));
+                Ok(told.chain(inert.filter_map(|row| Some(tell.row(row, inert_layers(topic, row)?)))).collect())
             }
             BROKER_RESOURCE if name.is_empty() => {
                 let rows = BrokerConfig::ROWS.iter().filter(|row| is_asked(row.name));
@@ -153,6 +155,12 @@ fn topic_layers(catalog: &Catalog, topic: &Topic, name: &'static str) -> Layers 
         }
     };
     set.into_iter().chain(under).collect()
+}
+
+/// `None`: it is not set.
+fn inert_layers(topic: &Topic, row: &ConfigRow<InertConfig>) -> Option<Layers> {
+    let set = (ConfigSource::DynamicTopic, row.name, topic.overrides.get(row.name)?.clone());
+    Some(vec![set, (ConfigSource::Default, row.name, row.default.to_owned())])
 }
 
 fn broker_layers(catalog: &Catalog, name: &'static str) -> Layers {

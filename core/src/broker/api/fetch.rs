@@ -34,6 +34,8 @@
 //! - Partitions are told in the order in which they were asked for; Kafka has those it does not know last.
 //! - Who names a topic by more than 249 bytes gets no session, and loses the one that it has.
 
+mod read;
+
 use std::time::Duration;
 
 use kafka_wire::{
@@ -44,31 +46,24 @@ use kafka_wire_core::{StrBytes, Uuid};
 
 use super::{Ask, Handled, NamedTopic, keep_last};
 use crate::{
-    broker::{Topics, current_leader::add_endpoint},
-    config::value::ReplicaSelector,
-    effect::{Frame, Listener},
+    broker::Topics,
+    effect::Listener,
     error::ErrorCode,
     ids::*,
-    log::{ColdRange, Read},
     replica::{
-        FollowerPosition, Partition, Sight,
-        fetch_session::{
-            FetchContext, FetchKey, FetchPosition, FetchSessions, Known, SessionAsk, SessionReader, Told, TopicKey,
-        },
+        Sight,
+        fetch_session::{FetchContext, FetchKey, FetchPosition, FetchSessions, SessionAsk, SessionReader, TopicKey},
     },
     time::Instant,
     trace::Event,
     turn::Turn,
-    wire::{
-        endpoint::NodeEndpoint,
-        fetch::{FetchAnswer, FetchedPartition, FetchedTopic},
-    },
+    wire::fetch::{FetchAnswer, FetchedPartition, FetchedTopic},
 };
+
+pub(in crate::broker) use read::Found;
 
 /// `fetch.max.bytes` of a broker: no answer carries more, but for one batch.
 const BYTES_MAX: i32 = 55 * 1024 * 1024;
-/// Bytes that one request may have loaded from storage at once.
-const COLD_BYTES_MAX: u64 = 8 * 1024 * 1024;
 /// The longest wait a client may ask for.
 const WAIT_MAX: Duration = Duration::from_secs(600);
 
@@ -109,51 +104,6 @@ impl Reader {
             (_, Listener::Client) => Self::Impostor,
             (id, Listener::Broker) => Self::Replica { id: BrokerId(id), epoch: request.replica_state.replica_epoch },
         }
-    }
-}
-
-/// What there is for a Fetch right now.
-#[derive(Clone, Debug, Default)]
-pub(in crate::broker) struct Found {
-    /// One per asked partition, in order.
-    pub partitions: Vec<FetchedPartition>,
-    pub bytes: u64,
-    /// Room that stays empty because the next batch is larger. Kafka fills it with that batch's beginning, so it counts.
-    spare_bytes: u64,
-    /// Some partition has something to tell that is not records.
-    pub is_urgent: bool,
-    /// What has to be loaded, and for which partition.
-    pub cold: Vec<(u32, ColdRange)>,
-    cold_bytes: u64,
-    /// Of leaders that partitions name.
-    pub endpoints: Vec<NodeEndpoint>,
-}
-
-impl Found {
-    pub fn is_enough_for(&self, fetching: &Fetching) -> bool {
-        let asks_nothing =
-            fetching.partitions.is_empty() && !matches!(fetching.context, FetchContext::Incremental { .. });
-        self.is_urgent || self.bytes + self.spare_bytes >= fetching.bytes_min || asks_nothing
-    }
-
-    /// The next partition, and what of it was read.
-    fn add(&mut self, mut told: FetchedPartition, read: Read) {
-        let cold_left = COLD_BYTES_MAX.saturating_sub(self.cold_bytes);
-        match read {
-            Read::Hot(records) => {
-                self.bytes += records.len();
-                told.records = records;
-            }
-            Read::Cold(range) if self.bytes == 0 || range.len <= cold_left => {
-                let range = range.at_most(cold_left);
-                self.cold_bytes += range.len;
-                self.bytes += range.len;
-                self.cold.push((self.partitions.len() as u32, range));
-            }
-            // It has its turn in the next request.
-            Read::Cold(_) => {}
-        }
-        self.partitions.push(told);
     }
 }
 
@@ -309,14 +259,6 @@ pub(in crate::broker) fn refuse_session(turn: &mut Turn<'_>, ask: Ask, error: Er
     Handled::Reply(answer.encode(ask.correlation, ask.version))
 }
 
-/// Something that is not records, and that the reader is to know at once.
-fn is_urgent(position: &FetchPosition, found: &FetchedPartition) -> bool {
-    found.error.is_some()
-        || found.diverging_epoch.is_some()
-        || found.preferred_replica.is_some()
-        || position.lacks_watermark(found.high_watermark)
-}
-
 fn push_told(topics: &mut Vec<FetchedTopic>, key: FetchKey, found: FetchedPartition) {
     let (name, id) = match &key.topic {
         TopicKey::Name(name) => (&**name, Uuid::ZERO),
@@ -325,197 +267,5 @@ fn push_told(topics: &mut Vec<FetchedTopic>, key: FetchKey, found: FetchedPartit
     match topics.last_mut().filter(|last| *last.name == *name && last.id == id) {
         Some(last) => last.partitions.push(found),
         None => topics.push(FetchedTopic { name: StrBytes::from(name), id, partitions: vec![found] }),
-    }
-}
-
-impl Topics {
-    /// What there is for a Fetch, as far as memory has it.
-    pub(in crate::broker) fn read_all(&self, now: Instant, fetching: &Fetching) -> Found {
-        let mut found = Found::default();
-        for (key, position) in &fetching.partitions {
-            let left = fetching.bytes_max.saturating_sub(found.bytes);
-            let bytes_max = left.min(position.bytes_max.max(0) as u64).min(BYTES_MAX as u64) as u32;
-            match self.read_partition((now, fetching), key, *position, (bytes_max, found.bytes == 0)) {
-                Ok((told, read)) => {
-                    found.is_urgent |= is_urgent(position, &told);
-                    let before = found.bytes;
-                    found.add(told, read);
-                    if self.is_cut_short(fetching, key, position.offset, bytes_max) {
-                        found.spare_bytes += u64::from(bytes_max).saturating_sub(found.bytes - before);
-                    }
-                }
-                Err(error) => {
-                    found.is_urgent = true;
-                    let refused = self.refused(fetching, key, error, &mut found.endpoints);
-                    found.partitions.push(refused);
-                }
-            }
-        }
-        found
-    }
-
-    /// Whether the partition has more than there is room for. Not looked into for who is content with a single batch.
-    fn is_cut_short(&self, fetching: &Fetching, key: &FetchKey, from: Offset, room: u32) -> bool {
-        let partition = || self.partitions.get(self.located(key).ok()?);
-        fetching.bytes_min > 1 && partition().is_some_and(|found| found.has_more_than(room, from, fetching.sight()))
-    }
-
-    /// Why there is nothing of a partition, and who leads it, if the reader is told such things.
-    fn refused(
-        &self,
-        fetching: &Fetching,
-        key: &FetchKey,
-        error: ErrorCode,
-        endpoints: &mut Vec<NodeEndpoint>,
-    ) -> FetchedPartition {
-        let mut refused = FetchedPartition::refused(key.partition, error);
-        let is_led_elsewhere = matches!(error, ErrorCode::NotLeaderOrFollower | ErrorCode::FencedLeaderEpoch);
-        if let Some(id) = self.located(key).ok().filter(|_| is_led_elsewhere && fetching.is_told_leaders()) {
-            let leader = self.current_leader(id);
-            refused.current_leader = leader.named();
-            add_endpoint(endpoints, &leader);
-        }
-        refused
-    }
-
-    /// Where the partition of a key is, if there is one.
-    pub(in crate::broker) fn located(&self, key: &FetchKey) -> Result<TopicPartition, ErrorCode> {
-        let topic = match &key.topic {
-            TopicKey::Name(name) => self.find(name, TopicId::ZERO)?,
-            // Nobody has the id of zeros.
-            TopicKey::Id(id) => self.catalog.topic(*id).ok_or(ErrorCode::UnknownTopicId)?,
-        };
-        Ok(TopicPartition { topic: topic.id, partition: key.partition })
-    }
-
-    /// The replica that this reader may read. `known`: the leader epoch that it names, -1 for none.
-    fn serving(
-        &self,
-        (now, fetching): (Instant, &Fetching),
-        id: TopicPartition,
-        known: LeaderEpoch,
-    ) -> Result<&Partition, ErrorCode> {
-        let here = self.partitions.get(id).filter(|_| fetching.rack.is_some());
-        here.map_or(Ok(()), |here| here.check_leader_epoch(known))?;
-        let partition = match here.filter(|here| self.partitions.is_readable(now, here)) {
-            Some(replica) => replica,
-            None => self.partition(id.topic, id.partition)?,
-        };
-        partition.check_leader_epoch(known)?;
-        // A reassignment of which this leader has not heard yet.
-        match fetching.replica().is_some_and(|replica| !partition.has_replica(replica)) {
-            true => Err(ErrorCode::UnknownLeaderEpoch),
-            false => Ok(partition),
-        }
-    }
-
-    fn read_partition(
-        &self,
-        (now, fetching): (Instant, &Fetching),
-        key: &FetchKey,
-        position: FetchPosition,
-        (bytes_max, at_least_one): (u32, bool),
-    ) -> Result<(FetchedPartition, Read), ErrorCode> {
-        if fetching.reader == Reader::Impostor {
-            return Err(ErrorCode::TopicAuthorizationFailed);
-        }
-        // Unlike ListOffsets, any negative epoch is none here.
-        let known = position.current_leader_epoch.max(-1);
-        let (partition, replica) = (self.serving((now, fetching), self.located(key)?, known)?, fetching.replica());
-        let mut told = FetchedPartition {
-            partition: key.partition,
-            error: None,
-            high_watermark: partition.high_watermark(),
-            last_stable_offset: partition.last_stable_offset(),
-            log_start_offset: partition.log().log_start_offset(),
-            diverging_epoch: None,
-            current_leader: None,
-            preferred_replica: self.preferred_replica(fetching, partition, position.offset),
-            snapshot: None,
-            aborted: fetching.is_read_committed.then(Vec::new),
-            records: Frame::default(),
-        };
-        if told.preferred_replica.is_some() {
-            return Ok((told, Read::Hot(Frame::default())));
-        }
-        if position.last_fetched_epoch >= 0 {
-            let end = partition.end_of_epoch(position.last_fetched_epoch).ok_or(ErrorCode::OffsetOutOfRange)?;
-            if end.0 < position.last_fetched_epoch || end.1 < position.offset {
-                told.diverging_epoch = Some(end);
-                return Ok((told, Read::Hot(Frame::default())));
-            }
-        }
-        match partition.read(&self.dir, position.offset, (bytes_max, at_least_one), fetching.sight()) {
-            // Where the logs part is told all the same.
-            Ok(_) if replica.is_some_and(|replica| self.partitions.is_withheld(now, partition, replica)) => {
-                Ok((told, Read::Hot(Frame::default())))
-            }
-            Ok(read) => {
-                // Not later: retention takes what is known of them together with the records.
-                if let (Some(aborted), Read::Hot(records)) = (&mut told.aborted, &read) {
-                    *aborted = partition.log().aborted_in(position.offset, records);
-                }
-                Ok((told, read))
-            }
-            // A replica that is behind the log's beginning goes on there; one that is ahead of its end gives that up.
-            Err(ErrorCode::OffsetOutOfRange) if replica.is_some() => {
-                let end = partition.log().log_end_offset();
-                match position.offset > end {
-                    true => told.diverging_epoch = Some((partition.log().latest_epoch().max(0), end)),
-                    false => told.error = Some(ErrorCode::OffsetOutOfRange),
-                }
-                Ok((told, Read::Hot(Frame::default())))
-            }
-            Err(error) => Err(error),
-        }
-    }
-
-    fn told_of(
-        &self,
-        replica: Option<BrokerId>,
-        key: &FetchKey,
-        position: &FetchPosition,
-        found: &FetchedPartition,
-    ) -> Told {
-        let (high_watermark, log_start) = (found.high_watermark, found.log_start_offset);
-        let (has_records, is_urgent) = (!found.records.is_empty(), is_urgent(position, found));
-        let known = Known { replica, offset: position.offset, high_watermark, log_start };
-        let id = self.located(key).ok().filter(|_| !has_records && !is_urgent);
-        let quiet = id.filter(|id| self.partitions.get(*id).is_some_and(|partition| partition.is_quiet(known)));
-        Told { high_watermark, log_start, has_records, is_urgent, quiet }
-    }
-
-    /// Whom a consumer is to ask instead, because that broker stands where it does (`RackAwareReplicaSelector`).
-    fn preferred_replica(&self, fetching: &Fetching, partition: &Partition, offset: Offset) -> Option<BrokerId> {
-        let rack = fetching.rack.as_deref().filter(|rack| !rack.is_empty())?;
-        let image =
-            self.catalog.image().filter(|_| self.catalog.config.replica_selector == ReplicaSelector::RackAware)?;
-        let is_near = |id: BrokerId| {
-            image.broker(id).is_some_and(|broker| !broker.is_fenced && broker.rack.as_deref() == Some(rack))
-        };
-        if is_near(self.catalog.broker) { None } else { partition.nearest(offset, is_near) }
-    }
-
-    /// A replica has told where each of its logs ends: watermarks move by that, and in-sync sets.
-    pub(in crate::broker) fn note_positions(&mut self, turn: &mut Turn<'_>, fetching: &Fetching, found: &Found) {
-        let Reader::Replica { id: replica, epoch } = fetching.reader else { return self.note_consumer(turn, fetching) };
-        for ((key, position), told) in fetching.partitions.iter().zip(&found.partitions) {
-            let is_there = told.error.is_none() && told.diverging_epoch.is_none();
-            let Some(id) = self.located(key).ok().filter(|_| is_there) else { continue };
-            let (log_end, log_start) = (position.offset, position.log_start);
-            if self.partitions.on_position(turn, id, FollowerPosition { replica, epoch, log_end, log_start }) {
-                self.touch(id);
-            }
-        }
-    }
-
-    /// Those of its partitions that are led elsewhere are to hear of new records soon.
-    fn note_consumer(&mut self, turn: &Turn<'_>, fetching: &Fetching) {
-        for (key, _) in fetching.partitions.iter().filter(|_| fetching.rack.is_some()) {
-            let id = self.located(key).ok();
-            if let Some(followed) = id.and_then(|id| self.partitions.get_mut(id)).filter(|found| !found.is_led()) {
-                followed.note_consumer(turn.now.monotonic);
-            }
-        }
     }
 }

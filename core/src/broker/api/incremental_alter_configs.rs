@@ -12,7 +12,8 @@
 //!
 //! Differs from Kafka
 //! - A broker on its own takes no defaults for all brokers (the broker's empty name).
-//! - A config that Ottla does not honour (`flush.ms`, `segment.index.bytes`, `remote.storage.enable` …) is INVALID_CONFIG.
+//! - Configs that no client sees at work (`flush.ms`, `preallocate`, `index.interval.bytes` …) are kept and change nothing.
+//! - `max.decompressed.message.bytes` and `errors.deadletterqueue.group.enable` are INVALID_CONFIG.
 //! - Groups, client metrics and loggers have no configs: INVALID_REQUEST.
 //! - Segments may be as small as 1 byte, and IO threads up to 10,000; Kafka wants 1 MiB, and at most twice as many as before.
 //! - A config of a broker that is not known is refused; Kafka keeps whatever a broker is told.

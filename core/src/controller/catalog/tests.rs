@@ -2,7 +2,10 @@ use bytes::Bytes;
 use proptest::prelude::*;
 
 use super::*;
-use crate::rng::Rng;
+use crate::{
+    controller::{ConfigEdit, ConfigOperation},
+    rng::Rng,
+};
 
 fn catalog() -> Catalog {
     let address = Address { host: "localhost".into(), port: 9092 };
@@ -124,10 +127,25 @@ fn configs_are_set_and_unset_and_nothing_unknown_is_taken() {
 }
 
 #[test]
+fn a_config_without_effect_is_kept_over_a_restart() {
+    let mut before = with_topic("one");
+    before.configure_topic("one", &[edit(ConfigOperation::Set, "preallocate", Some("true"))]).unwrap();
+    let mut after = catalog();
+    after.restore(Some(before.document())).unwrap();
+    let topic = after.topic_named("one").unwrap();
+    assert_eq!(
+        (topic.overrides.get("preallocate").unwrap().as_str(), &*topic.config),
+        ("true", &TopicConfig::default())
+    );
+}
+
+#[test]
 fn the_broker_takes_what_may_change_while_it_runs() {
     let mut catalog = catalog();
     catalog.configure_broker(&[edit(ConfigOperation::Set, "num.io.threads", Some("2"))]).unwrap();
     assert_eq!(catalog.config.io_threads, 2);
+    let too_many = edit(ConfigOperation::Set, "num.io.threads", Some("10001"));
+    assert_eq!(error(catalog.configure_broker(&[too_many])), ErrorCode::InvalidRequest);
     let fixed = edit(ConfigOperation::Set, "queued.max.requests", Some("2"));
     assert_eq!(error(catalog.configure_broker(&[fixed])), ErrorCode::InvalidRequest);
     catalog.configure_broker(&[edit(ConfigOperation::Delete, "num.io.threads", None)]).unwrap();

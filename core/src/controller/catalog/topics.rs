@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
-use super::{Catalog, Change, Refused, Topic, configs::checked_topic_config, partitions::check_assignments};
+use super::{Catalog, Change, Refused, Topic, partitions::check_assignments};
 use crate::{
-    config::topic::is_internal, error::ErrorCode, ids::*, rng::Rng, sorted::SortedMap,
-    wire::limits::TOPIC_NAME_BYTES_MAX,
+    config::topic::is_internal, controller::config_edit::checked_topic_config, error::ErrorCode, ids::*, rng::Rng,
+    sorted::SortedMap, wire::limits::TOPIC_NAME_BYTES_MAX,
 };
 
 /// The log of a metadata quorum, which is no topic.

@@ -1,5 +1,7 @@
 //! One log against a list of what was appended to it: hot and cold, by offset and by time.
 
+use std::time::Duration;
+
 use proptest::prelude::*;
 
 use super::{
@@ -8,7 +10,7 @@ use super::{
 };
 use crate::{
     config::TopicConfig,
-    effect::Input,
+    effect::{Effect, Input},
     error::ErrorCode,
     ids::*,
     log::{CommitOutcome, Log, LogDir, Mark, Origin, Read, TimestampSearch},
@@ -181,7 +183,7 @@ fn what_is_in_memory_is_found_below_the_logs_start() {
 
 #[test]
 fn a_segment_ends_by_size_by_age_and_where_its_offsets_end() {
-    let mut shelf = Shelf::new(TopicConfig { segment_age: std::time::Duration::from_millis(50), ..config(1_000) });
+    let mut shelf = Shelf::new(TopicConfig { segment_age: Duration::from_millis(50), ..config(1_000) });
     let bases = |shelf: &Shelf| shelf.log.segments().map(|segment| segment.base_offset()).collect::<Vec<_>>();
     shelf.append(batch(1, 400, Timestamp(START))).unwrap();
     shelf.append(batch(1, 400, Timestamp(START + 50))).unwrap();
@@ -194,10 +196,45 @@ fn a_segment_ends_by_size_by_age_and_where_its_offsets_end() {
     shelf.settle();
     check::assert_indexes_are_fresh(&shelf.log, &shelf.world.disk);
     let segment = crate::log::segment::Segment::new("one-0", 5, Timestamp(0));
-    let limits = crate::log::segment::RollLimits { bytes: 1_000, age_ms: 1_000, now: Timestamp(0) };
+    let limits = crate::log::segment::RollLimits { bytes: 1_000, index_bytes: 1_000, age_ms: 1_000, now: Timestamp(0) };
     let header = *batch(1, 1, Timestamp(0)).header();
     let is_full = |offset| segment.is_full_for(&header, offset, &limits);
     assert!(!is_full(5 + i64::from(i32::MAX)) && is_full(6 + i64::from(i32::MAX)), "offsets of 31 bits");
+}
+
+#[test]
+fn a_segment_ends_where_an_index_is_full() {
+    // Room for two entries of the time index, and the one that sealing adds.
+    let mut shelf = Shelf::new(TopicConfig { segment_index_bytes: 36, ..config(1_000_000) });
+    for time in 0..7 {
+        shelf.append(batch(1, 5_000, Timestamp(START + time))).unwrap();
+    }
+    assert_eq!(shelf.log.segments().map(|segment| segment.base_offset()).collect::<Vec<_>>(), [0, 3, 6]);
+}
+
+#[test]
+fn with_jitter_segments_end_at_ages_of_their_own() {
+    let (segment_age, segment_jitter) = (Duration::from_millis(50), Duration::from_millis(20));
+    let mut shelf = Shelf::new(TopicConfig { segment_age, segment_jitter, ..config(1_000_000) });
+    for time in 0..500 {
+        shelf.append(batch(1, 10, Timestamp(START + time))).unwrap();
+    }
+    let bases: Vec<_> = shelf.log.segments().map(|segment| segment.base_offset()).collect();
+    let ages: Vec<_> = bases.windows(2).map(|pair| pair[1] - pair[0] - 1).collect();
+    assert!(ages.iter().all(|age| (31..=50).contains(age)) && ages.iter().any(|age| *age != ages[0]), "{ages:?}");
+}
+
+#[test]
+fn a_log_is_flushed_after_as_many_records_as_it_is_told() {
+    let mut shelf = Shelf::new(TopicConfig { flush_messages: 5, ..config(1_000_000) });
+    shelf.settle();
+    let is_flushed = [2, 2, 2, 3, 1, 11].map(|records| {
+        shelf.append(batch(records, 10, Timestamp(START))).unwrap();
+        let is_flushed = matches!(shelf.world.next_call(), Some(Effect::Commit { sync: true, .. }));
+        shelf.settle();
+        is_flushed
+    });
+    assert_eq!(is_flushed, [false, false, true, false, true, true]);
 }
 
 #[test]

@@ -3,7 +3,7 @@
 use std::{fmt::Write, sync::Arc};
 
 use super::reader::{Malformed, Reader, put_length};
-use crate::ids::*;
+use crate::{config::value::print_double, ids::*};
 
 /// One kind of field. `version` is the record's, for structures whose own fields depend on it.
 pub trait Field: Sized {
@@ -114,18 +114,10 @@ impl Field for Float64 {
     fn write(&self, bytes: &mut Vec<u8>, _: i16) {
         bytes.extend_from_slice(&self.0.to_be_bytes());
     }
-    /// As Java's `Double.toString` does: digits from a thousandth up to ten millions, powers of ten beyond.
     fn print(&self, text: &mut String) {
         let number = self.get();
-        let _ = if !number.is_finite() {
-            write!(text, "\"{number}\"")
-        } else if number == 0.0 || (1e-3..1e7).contains(&number.abs()) {
-            write!(text, "{number:?}")
-        } else {
-            let scientific = format!("{number:E}");
-            let point = if scientific.contains('.') { "" } else { ".0" };
-            write!(text, "{}", scientific.replace('E', &format!("{point}E")))
-        };
+        let _ =
+            if number.is_finite() { write!(text, "{}", print_double(number)) } else { write!(text, "\"{number}\"") };
     }
     #[cfg(test)]
     fn draw(rng: &mut crate::rng::Rng) -> Self {

@@ -9,7 +9,7 @@ use kafka_wire::{
 };
 use kafka_wire_core::StrBytes;
 use ottla_core::{
-    config::{BrokerConfig, TopicConfig},
+    config::{BrokerConfig, InertConfig, TopicConfig},
     wire::Api,
 };
 
@@ -19,6 +19,7 @@ const TOPIC: i8 = 2;
 const BROKER: i8 = 4;
 
 /// Where a value comes from.
+const OF_TOPIC: i8 = 1;
 const DEFAULT_OF_CLUSTER: i8 = 3;
 const DEFAULT: i8 = 5;
 
@@ -41,12 +42,12 @@ fn describing(kind: i8, name: &str, keys: Option<&[&str]>) -> DescribeConfigsReq
 /// a broker. Of retention and rolling by time Kafka tells no defaults, and `min.insync.replicas` it has set for the cluster.
 fn settle_described(answer: &mut DescribeConfigsResponse) {
     for result in &mut answer.results {
-        let is_ours = |name: &str| match result.resource_type {
-            TOPIC => TopicConfig::row(name).is_some(),
-            _ => BrokerConfig::row(name).is_some(),
+        let is_ours = |config: &DescribeConfigsResourceResult| match (result.resource_type, &*config.name) {
+            (TOPIC, name) => TopicConfig::row(name).is_some() || is_inert_and_set(name, config.config_source),
+            (_, name) => BrokerConfig::row(name).is_some(),
         };
         result.error_message = result.error_message.as_ref().map(|_| StrBytes::from("words"));
-        result.configs.retain(|config| is_ours(&config.name));
+        result.configs.retain(is_ours);
         if result.resource_type == BROKER && result.resource_name.is_empty() {
             result.configs.retain(|config| &*config.name != "min.insync.replicas");
         }
@@ -55,15 +56,21 @@ fn settle_described(answer: &mut DescribeConfigsResponse) {
     }
 }
 
+pub(super) fn is_inert_and_set(name: &str, source: i8) -> bool {
+    InertConfig::row(name).is_some() && source == OF_TOPIC
+}
+
 fn settle_config(config: &mut DescribeConfigsResourceResult) {
     config.documentation = config.documentation.as_ref().map(|_| StrBytes::from("words"));
     config.synonyms.iter_mut().for_each(|synonym| synonym.name = config.name.clone());
     match &*config.name {
-        "log.retention.ms" | "log.roll.ms" if config.config_source == DEFAULT => {
+        "log.retention.ms" | "log.roll.ms" | "log.roll.jitter.ms" if config.config_source == DEFAULT => {
             config.value = None;
             config.synonyms.clear();
         }
-        "retention.ms" | "segment.ms" => config.synonyms.retain(|synonym| synonym.source != DEFAULT),
+        "retention.ms" | "segment.ms" | "segment.jitter.ms" => {
+            config.synonyms.retain(|synonym| synonym.source != DEFAULT)
+        }
         "min.insync.replicas" => {
             config.synonyms.retain(|synonym| synonym.source != DEFAULT_OF_CLUSTER);
             if config.config_source == DEFAULT_OF_CLUSTER {
@@ -195,6 +202,8 @@ fn lists_begin_as_their_default_and_values_are_told_in_one_way() {
                 &[("cleanup.policy", SUBTRACT, Some("compact"))],
                 &[("cleanup.policy", SET, Some("compact, delete"))],
                 &[("min.cleanable.dirty.ratio", SET, Some("0.50")), ("retention.ms", SET, Some("+007"))],
+                &[("min.cleanable.dirty.ratio", SET, Some("0.0001"))],
+                &[("min.cleanable.dirty.ratio", SET, Some("0.00025"))],
                 &[("unclean.leader.election.enable", SET, Some("True"))],
                 &[("min.compaction.lag.ms", SET, Some("1000"))],
                 &[("max.compaction.lag.ms", SET, Some("10"))],
@@ -210,6 +219,38 @@ fn lists_begin_as_their_default_and_values_are_told_in_one_way() {
     };
     compare(story("with-lists"));
     compare_clusters(story("with-lists-in-a-cluster"));
+}
+
+#[test]
+fn configs_without_effect_take_the_values_that_kafka_takes() {
+    let story = |name: &'static str| {
+        move |both: &mut Both| {
+            both.create(name, 1, &[("preallocate", "true")]);
+            let others = ["segment.index.bytes", "segment.jitter.ms"];
+            for config in InertConfig::ROWS.iter().map(|row| row.name).chain(others) {
+                for value in ["-131073", "-3", "-2", "-1", "0", "3", "4", "10", "18", "23", "4294967296", "false"] {
+                    let mut request = altering(TOPIC, name, &[(config, SET, Some(value))]);
+                    request.validate_only = true;
+                    alter(both, 1, &request, &format!("{config}={value}"));
+                }
+            }
+            let edits = [("flush.ms", SET, Some("0100")), ("remote.storage.enable", SET, Some("false"))];
+            alter(both, 1, &altering(TOPIC, name, &edits), "set");
+            both.catch_up();
+            both.ask_settled("told", 4, |_| describing(TOPIC, name, None), settle_described);
+            let request = altering(TOPIC, name, &[("remote.storage.enable", SET, Some("true"))]);
+            both.ask_settled(
+                "remote storage",
+                1,
+                |_| request.clone(),
+                |answer: &mut IncrementalAlterConfigsResponse| {
+                    answer.responses.iter_mut().for_each(|told| told.error_message = None);
+                },
+            );
+        }
+    };
+    compare(story("with-inert"));
+    compare_clusters(story("with-inert-in-a-cluster"));
 }
 
 #[test]

@@ -53,7 +53,10 @@ fn settle_created(answer: &mut CreateTopicsResponse) {
         configs.for_each(|configs| {
             // Kafka has set this one for the cluster.
             configs.retain(|config| &*config.name != "min.insync.replicas");
-            configs.retain(|config| TopicConfig::row(&config.name).is_some());
+            configs.retain(|config| {
+                TopicConfig::row(&config.name).is_some()
+                    || super::configs::is_inert_and_set(&config.name, config.config_source)
+            });
             configs.sort_by(|left, right| left.name.cmp(&right.name));
         });
     }
@@ -100,7 +103,8 @@ fn topics_are_created_with_configs() {
     compare(|both| {
         for version in Api::CreateTopics.served() {
             let name = format!("created-with-configs-{version}");
-            let configs = [("retention.ms", Some("01000")), ("compression.type", Some(" zstd"))];
+            let configs =
+                [("retention.ms", Some("01000")), ("compression.type", Some(" zstd")), ("flush.ms", Some("5"))];
             create(both, "configs", version, false, vec![configured(&name, &configs)]);
             for (config, value) in [
                 ("no.such.config", Some("1")),

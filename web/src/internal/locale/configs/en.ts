@@ -6,6 +6,7 @@ export const configsEn = {
   'settings.default': 'Back to default',
   'settings.set': 'set here',
   'settings.is-default': 'default',
+  'settings.inert': 'Kafka knows this setting. Here it is kept, and changes nothing.',
 
   'config.retention.bytes':
     'How much of the log is kept: up to so many bytes per partition, whole segments at a time. -1: no bound.',
@@ -19,9 +20,11 @@ export const configsEn = {
   'config.retention.ms': 'How long records are kept, by the latest timestamp of their segment. -1: no bound.',
   'config.segment.bytes': 'The size at which a segment is sealed and a new one begins.',
   'config.segment.ms': 'The age at which a segment is sealed even when it is not full.',
+  'config.segment.jitter.ms': 'Up to so much is taken off segment.ms for each segment, so that not all roll at once.',
+  'config.segment.index.bytes': 'The size of an index at which its segment is sealed.',
   'config.max.message.bytes': 'The largest record batch that is taken, after compression.',
   'config.flush.messages':
-    '1: acknowledge only what is committed to storage. Any other value does not wait for storage.',
+    '1: acknowledge only what is committed to storage. More: flush after so many records, without waiting.',
   'config.min.insync.replicas': 'How many replicas must hold a record before acks=all is answered.',
   'config.unclean.leader.election.enable':
     'Whether a replica that is not in sync may lead when no other can, which loses records.',

@@ -4,7 +4,7 @@ import { html, nothing } from 'lit';
 import { failureOf, type Failure } from '../../failure.js';
 import { text, textIfKnown } from '../../locale.js';
 import type { ConfigEntry } from '../../../public/types.js';
-import { failureWords, shownText } from '../fragments.js';
+import { failureWords } from '../fragments.js';
 import { guardComposition, Screen } from '../screen.js';
 
 /** What makes room and what makes a write count come first. */
@@ -126,10 +126,7 @@ export class SettingsForm extends Screen {
   }
 }
 
-/** What the setting means: the page's own words, or the broker's where it knows more settings than the page. */
-function describedAs(id: string, { name, documentation }: ConfigEntry) {
-  const words = textIfKnown(`config.${name}`);
-  return words
-    ? html`<p class="quiet-words" id="${id}-words">${words}</p>`
-    : html`<p class="quiet-words" id="${id}-words" lang="en">${shownText(documentation, 600)}</p>`;
+/** What the setting means. All that change something have words of their own. */
+function describedAs(id: string, { name }: ConfigEntry) {
+  return html`<p class="quiet-words" id="${id}-words">${textIfKnown(`config.${name}`) ?? text('settings.inert')}</p>`;
 }

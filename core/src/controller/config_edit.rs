@@ -1,0 +1,171 @@
+//! What becomes of the configs that are set when they are edited (KIP-339), whoever keeps them: the quorum or a catalog.
+
+use super::catalog::Refused;
+use crate::{
+    config::{
+        BrokerConfig, ConfigError, InertConfig, TopicConfig,
+        value::{Kind, items},
+    },
+    error::ErrorCode,
+    sorted::{SortedMap, SortedSet},
+};
+
+/// What one edit does (`AlterConfigOp.OpType`).
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ConfigOperation {
+    Set,
+    Delete,
+    /// To a list.
+    Append,
+    /// From a list.
+    Subtract,
+}
+
+impl ConfigOperation {
+    pub fn from_number(number: i8) -> Option<Self> {
+        [Self::Set, Self::Delete, Self::Append, Self::Subtract].into_iter().nth(usize::try_from(number).ok()?)
+    }
+}
+
+/// One edit of one config.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ConfigEdit {
+    pub name: String,
+    pub operation: ConfigOperation,
+    pub value: Option<String>,
+}
+
+pub(super) fn topic_config(
+    mut config: TopicConfig,
+    overrides: &SortedMap<String, String>,
+) -> Result<TopicConfig, Refused> {
+    for (name, value) in overrides {
+        let set = match InertConfig::row(name) {
+            Some(_) => InertConfig::default().set(name, value),
+            None => config.set(name, value),
+        };
+        set.map_err(|why| refused("topic", value, why))?;
+    }
+    Ok(config)
+}
+
+/// What a topic would go by that is asked to have these configs of its own.
+///
+/// # Errors
+/// `InvalidConfig` for a name that is not known, a value that it does not take, and values that contradict each other.
+pub(super) fn checked_topic_config(
+    default: TopicConfig,
+    overrides: &SortedMap<String, String>,
+) -> Result<TopicConfig, Refused> {
+    let config = topic_config(default, overrides)?;
+    let (least, most) = (config.compaction_lag_min.as_millis(), config.compaction_lag_max.as_millis());
+    if least > most {
+        let why =
+            format!("conflict topic config setting min.compaction.lag.ms ({least}) > max.compaction.lag.ms ({most})");
+        return Err(Refused::new(ErrorCode::InvalidConfig, why));
+    }
+    Ok(config)
+}
+
+pub(super) fn broker_config(
+    started: &BrokerConfig,
+    overrides: &SortedMap<String, String>,
+) -> Result<BrokerConfig, Refused> {
+    let mut config = started.clone();
+    for (name, value) in overrides {
+        // Kafka has one code for a topic's bad value and another for a broker's.
+        let refused = |why| Refused { error: ErrorCode::InvalidRequest, ..refused("broker", value, why) };
+        config.set(name, value).map_err(refused)?;
+    }
+    Ok(config)
+}
+
+/// A topic's own configs after the edits, if it can have them.
+pub(super) fn edited_topic(
+    default: TopicConfig,
+    overrides: &SortedMap<String, String>,
+    edits: &[ConfigEdit],
+) -> Result<SortedMap<String, String>, Refused> {
+    let row = |name: &str| {
+        let inert = || InertConfig::row(name).map(|row| (row.kind, row.default));
+        TopicConfig::row(name).map(|row| (row.kind, row.default)).or_else(inert)
+    };
+    let overrides = edited(overrides, edits, "topic", row)?;
+    checked_topic_config(default, &overrides)?;
+    Ok(overrides)
+}
+
+/// A broker's own configs after the edits, if it can have them.
+pub(super) fn edited_broker(
+    started: &BrokerConfig,
+    overrides: &SortedMap<String, String>,
+    edits: &[ConfigEdit],
+) -> Result<SortedMap<String, String>, Refused> {
+    let is_fixed = |edit: &&ConfigEdit| {
+        edit.operation != ConfigOperation::Delete && BrokerConfig::row(&edit.name).is_some_and(|row| !row.dynamic)
+    };
+    if let Some(edit) = edits.iter().find(is_fixed) {
+        let why = format!("Cannot update these configs dynamically: [{}]", edit.name);
+        return Err(Refused::new(ErrorCode::InvalidRequest, why));
+    }
+    let overrides =
+        edited(overrides, edits, "broker", |name| BrokerConfig::row(name).map(|row| (row.kind, row.default)))?;
+    broker_config(started, &overrides)?;
+    Ok(overrides)
+}
+
+/// What was set, after the edits. `row`: a config's kind and its default.
+fn edited(
+    overrides: &SortedMap<String, String>,
+    edits: &[ConfigEdit],
+    of: &str,
+    row: fn(&str) -> Option<(Kind, &'static str)>,
+) -> Result<SortedMap<String, String>, Refused> {
+    let mut edited = overrides.clone();
+    let mut names = SortedSet::new();
+    for edit in edits {
+        if !names.insert(&edit.name) {
+            return Err(Refused::new(ErrorCode::InvalidRequest, "Error due to duplicate config keys"));
+        }
+        // What is not known cannot have been set, so there is nothing to unset.
+        if edit.operation == ConfigOperation::Delete {
+            edited.remove(&edit.name);
+            continue;
+        }
+        let (kind, default) =
+            row(&edit.name).ok_or_else(|| refused(of, "", ConfigError::UnknownName(edit.name.clone())))?;
+        let before = overrides.get(&edit.name).map_or(default, String::as_str);
+        edited.insert(edit.name.clone(), edit.applied_to(before, kind)?);
+    }
+    Ok(edited)
+}
+
+impl ConfigEdit {
+    fn applied_to(&self, before: &str, kind: Kind) -> Result<String, Refused> {
+        let value = self.value.as_deref().ok_or_else(|| {
+            Refused::new(ErrorCode::InvalidRequest, format!("Null value not supported for : {}", self.name))
+        })?;
+        match (self.operation, kind) {
+            (ConfigOperation::Append, Kind::List) => Ok(kind.normal(&[before, ",", value].concat())),
+            (ConfigOperation::Subtract, Kind::List) => {
+                let gone: SortedSet<&str> = items(value).collect();
+                Ok(items(before).filter(|item| !gone.contains(item)).collect::<Vec<_>>().join(","))
+            }
+            (ConfigOperation::Append | ConfigOperation::Subtract, _) => {
+                let operation = if self.operation == ConfigOperation::Append { "APPEND" } else { "SUBTRACT" };
+                let why = format!("Can't {operation} to key {} because its type is not LIST.", self.name);
+                Err(Refused::new(ErrorCode::InvalidConfig, why))
+            }
+            _ => Ok(value.trim().to_owned()),
+        }
+    }
+}
+
+/// What a client is told of a config that cannot be, in Kafka's words.
+fn refused(of: &str, value: &str, why: ConfigError) -> Refused {
+    let message = match why {
+        ConfigError::UnknownName(name) => format!("Unknown {of} config name: {name}"),
+        ConfigError::InvalidValue { name, why } => format!("Invalid value {value} for configuration {name}: {why}"),
+    };
+    Refused::new(ErrorCode::InvalidConfig, message)
+}
