@@ -3,7 +3,7 @@
 //! ```text
 //!   a group's name ──hash──▶ a partition of `__consumer_offsets` ──▶ the broker that leads it coordinates the group
 //!
-//!   Loading ──all of the log is known──▶ Active ──leadership goes──▶ gone: whoever waits is told NOT_COORDINATOR
+//!   Loading ──all of the log is known and committed──▶ Active ──leadership goes──▶ gone: whoever waits is told NOT_COORDINATOR
 //! ```
 //! What must outlive a coordinator is decided as records (`decider.rs`) and is told once they are committed (G5, G8). What
 //! need not is here alone: who waits for whom, and when members were last heard of (`GroupCoordinatorShard`).

@@ -6,10 +6,12 @@ use super::{
     Coordinator, Decision, Due, GroupId, MemberId, Refusal,
     group::{
         assign::ASSIGNORS,
+        classic::Leaving,
         consumer::{AWAY, Beaten, Beating, ConsumerGroup, LEAVING, TopicView, heartbeat, leave, remove},
     },
+    offsets::{CommittedOffset, Committing},
 };
-use crate::{error::ErrorCode, ids::RequestId, record::internal::OffsetsRecord, time::Now};
+use crate::{error::ErrorCode, ids::*, record::internal::OffsetsRecord, sorted::SortedSet, time::Now};
 
 /// Members of one group, at most (G08).
 const MEMBERS_MAX: usize = 10_000;
@@ -80,12 +82,34 @@ impl Coordinator {
         let none = ConsumerGroup::default();
         let group = self.recorded().consumers().get(id).unwrap_or(&none);
         let records = leave((id, group), (&beating.member, beating.instance.as_deref()), beating.epoch)?;
-        if let Some(sessions) = self.sessions.get_mut(id).filter(|_| beating.epoch == LEAVING) {
-            sessions.forget(&beating.member);
+        match self.sessions.get_mut(id) {
+            Some(sessions) if beating.epoch == AWAY => sessions.excuse(&beating.member),
+            Some(sessions) => sessions.forget(&beating.member),
+            None => {}
         }
         self.reschedule(id);
         self.decide_for(request, records);
         Ok(Beaten { member: Arc::clone(&beating.member), epoch: beating.epoch, assignment: None })
+    }
+
+    /// LeaveGroup, by which an operator sends members of this protocol away too. The request is told `Stored` where any went.
+    pub(super) fn dismiss(
+        &mut self,
+        (request, id): (RequestId, &GroupId),
+        leaving: &[Leaving],
+    ) -> Option<Vec<Result<(), ErrorCode>>> {
+        let group = self.recorded().consumers().get(id)?;
+        let found: Vec<_> = leaving.iter().map(|leaving| dismissed(group, leaving)).collect();
+        let gone: SortedSet<MemberId> = found.iter().flatten().cloned().collect();
+        let gone: Vec<MemberId> = gone.iter().cloned().collect();
+        if !gone.is_empty() {
+            let records = remove((id, group), &gone);
+            let sessions = self.sessions.get_mut(id)?;
+            gone.iter().for_each(|member| sessions.forget(member));
+            self.reschedule(id);
+            self.decide_for(request, records);
+        }
+        Some(found.into_iter().map(|member| member.map(|_| ())).collect())
     }
 
     /// Without records it is told once all that it was decided on is committed (G8).
@@ -120,7 +144,27 @@ impl Coordinator {
         }
     }
 
-    /// Whether a member of the consumer protocol may commit and ask for offsets (G5, G6).
+    /// Whether a member of the consumer protocol may commit these (G5, G6): in its epoch, or in one since which it has had them
+    /// all. Its epoch may rise while the commit is on its way.
+    ///
+    /// # Errors
+    /// Those of `check_epoch`; `UnsupportedVersion` of a request that knows no epochs.
+    pub(super) fn check_commit(
+        &self,
+        id: &GroupId,
+        Committing { member, generation, producer, is_new, .. }: Committing<'_>,
+        offsets: &[CommittedOffset],
+    ) -> Result<(), ErrorCode> {
+        let found = self.recorded().consumers().get(id).and_then(|group| group.members.get(member));
+        let partition = |of: &CommittedOffset| TopicPartition { topic: of.topic_id, partition: of.partition };
+        match found {
+            Some(_) if !is_new && producer.is_none() => Err(ErrorCode::UnsupportedVersion),
+            Some(found) if offsets.iter().all(|offset| found.has_had_since(generation, partition(offset))) => Ok(()),
+            _ => self.check_epoch(id, member, generation),
+        }
+    }
+
+    /// Whether a member of the consumer protocol is in this epoch.
     ///
     /// # Errors
     /// `UnknownMemberId`; `StaleMemberEpoch`.
@@ -134,6 +178,21 @@ impl Coordinator {
             Some(found) if found.epoch != epoch => Err(ErrorCode::StaleMemberEpoch),
             Some(_) => Ok(()),
         }
+    }
+}
+
+/// # Errors
+/// `UnknownMemberId`; `FencedInstanceId` where the instance is another member.
+fn dismissed(group: &ConsumerGroup, leaving: &Leaving) -> Result<MemberId, ErrorCode> {
+    let named = leaving.member.as_ref();
+    let found = match &leaving.instance {
+        Some(instance) => group.instance(instance),
+        None => named.filter(|member| group.members.contains_key(*member)),
+    };
+    match found {
+        None => Err(ErrorCode::UnknownMemberId),
+        Some(found) if named.is_some_and(|named| named != found) => Err(ErrorCode::FencedInstanceId),
+        Some(found) => Ok(Arc::clone(found)),
     }
 }
 

@@ -89,10 +89,11 @@ impl Coordinator {
     pub fn leave(
         &mut self,
         now: Now,
-        id: &GroupId,
+        (request, id): (RequestId, &GroupId),
         leaving: &[Leaving],
     ) -> Result<Vec<Result<(), ErrorCode>>, ErrorCode> {
         self.with_classic(id, |group, options, out| Some(group.leave(now, options, leaving, out)))
+            .or_else(|| self.dismiss((request, id), leaving))
             .ok_or(ErrorCode::UnknownMemberId)
     }
 
@@ -109,7 +110,7 @@ impl Coordinator {
         if !is_empty {
             return Err(ErrorCode::NonEmptyGroup);
         }
-        let mut records: Vec<OffsetsRecord> = self.forgotten_offsets(id, |_, _| true).collect();
+        let mut records = self.forgotten_offsets(id, |_| true);
         self.forget(id, &mut records);
         self.decisions.push(Decision::new(records, Due::Asked(request)));
         Ok(())

@@ -28,7 +28,7 @@ pub struct Committing<'a> {
     pub retention: Option<Duration>,
     /// In whose transaction: then the offsets count once that is committed.
     pub producer: Option<(ProducerId, ProducerEpoch)>,
-    /// The version tells a group that is missing from a generation that is over (9 on).
+    /// The version knows the consumer protocol: it tells a group that is missing, and a stale epoch, from a generation that is over.
     pub is_new: bool,
 }
 
@@ -36,6 +36,7 @@ pub struct Committing<'a> {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CommittedOffset {
     pub topic: Arc<str>,
+    pub topic_id: TopicId,
     pub partition: PartitionIndex,
     pub offset: Offset,
     pub leader_epoch: LeaderEpoch,
@@ -70,23 +71,24 @@ impl Coordinator {
         }
         let checked = self
             .with_classic(id, |group, _, _| Some(group.check_commit(now, member, instance, generation)))
-            .unwrap_or_else(|| self.check_epoch(id, member, generation));
+            .unwrap_or_else(|| self.check_commit(id, committing, &offsets));
         let is_of_nobody = generation < 0 && member.is_empty() && instance.is_none();
         match checked {
             // Whoever sends offsets with a transaction need not be in the group, nor wait for it to be whole.
             Err(_) if producer.is_some() && is_of_nobody => {}
             Err(ErrorCode::RebalanceInProgress) if producer.is_some() => {}
-            Err(ErrorCode::StaleMemberEpoch) if producer.is_some() => return Err(ErrorCode::IllegalGeneration),
+            Err(ErrorCode::StaleMemberEpoch) if !committing.is_new => return Err(ErrorCode::IllegalGeneration),
             checked => checked?,
         }
         let expire = committing.retention.map(|kept| Timestamp(now.wall.0.saturating_add(kept.as_millis() as i64)));
         let (mut records, mut results) = (Vec::new(), Vec::new());
         for committed in offsets {
-            if committed.metadata.len() > self.options.metadata_bytes_max as usize {
+            // As Java counts a text.
+            if committed.metadata.encode_utf16().count() > self.options.metadata_bytes_max as usize {
                 results.push(Err(ErrorCode::OffsetMetadataTooLarge));
                 continue;
             }
-            let CommittedOffset { topic, partition, offset, leader_epoch, metadata } = committed;
+            let CommittedOffset { topic, partition, offset, leader_epoch, metadata, .. } = committed;
             let (commit_timestamp, expire_timestamp) = (now.wall, expire);
             let value = OffsetCommitValue { offset, leader_epoch, metadata, commit_timestamp, expire_timestamp };
             let group = Arc::clone(id);
@@ -134,7 +136,7 @@ impl Coordinator {
         let results = partitions.iter().map(result).collect();
         let asked: SortedSet<(Arc<str>, PartitionIndex)> =
             partitions.iter().filter(|named| result(named).is_ok()).cloned().collect();
-        let records: Vec<_> = self.forgotten_offsets(id, |partition, _| asked.contains(partition)).collect();
+        let records = self.forgotten_offsets(id, |partition| asked.contains(partition));
         if !records.is_empty() {
             self.decisions.push(Decision::new(records, Due::Asked(request)));
         }
@@ -143,8 +145,10 @@ impl Coordinator {
 
     /// The topic is gone, and what was read of it with it.
     pub fn on_topic_deleted(&mut self, topic: &str) {
-        let of_topic = |id| self.forgotten_offsets(id, |(of, _), _| **of == *topic);
-        let records: Vec<_> = self.recorded().offsets().keys().flat_map(of_topic).collect();
+        let recorded = self.recorded();
+        let groups: SortedSet<&GroupId> = recorded.offsets().keys().chain(recorded.pending_groups()).collect();
+        let records: Vec<_> =
+            groups.iter().flat_map(|id| self.forgotten_offsets(id, |(of, _)| **of == *topic)).collect();
         if !records.is_empty() {
             self.decisions.push(Decision::new(records, Due::Nobody));
         }
@@ -155,7 +159,7 @@ impl Coordinator {
         let (mut records, mut forgotten) = (Vec::new(), Vec::new());
         for id in self.classics.keys().chain(self.sessions.keys()) {
             let before = records.len();
-            records.extend(self.forgotten_offsets(id, |(topic, _), value| self.is_expired(now, id, topic, value)));
+            records.extend(self.forgotten_offsets(id, |partition| self.is_expired(now, id, partition)));
             let offsets = self.recorded().offsets().get(id).map_or(0, |offsets| offsets.len());
             let is_empty = match self.classics.get(id) {
                 Some(group) => group.is_empty(),
@@ -172,7 +176,10 @@ impl Coordinator {
         }
     }
 
-    fn is_expired(&self, now: Now, id: &GroupId, topic: &str, value: &OffsetCommitValue) -> bool {
+    fn is_expired(&self, now: Now, id: &GroupId, key @ (topic, partition): &(Arc<str>, PartitionIndex)) -> bool {
+        let value = self.recorded().offsets().get(id).and_then(|offsets| offsets.get(key));
+        // What an open transaction is about to commit is in use.
+        let Some(value) = value.filter(|_| !self.recorded().is_pending(id, topic, *partition)) else { return false };
         let (classic, consumers) = (self.classics.get(id), self.recorded().consumers().get(id));
         let since = match classic {
             Some(group) if group.is_subscribed_to(topic) => None,
@@ -187,16 +194,19 @@ impl Coordinator {
         }
     }
 
-    /// Records that forget some of a group's offsets.
-    pub(super) fn forgotten_offsets<'a>(
-        &'a self,
-        id: &'a GroupId,
-        is_forgotten: impl Fn(&(Arc<str>, PartitionIndex), &OffsetCommitValue) -> bool + 'a,
-    ) -> impl Iterator<Item = OffsetsRecord> + 'a {
-        let offsets = self.recorded().offsets().get(id).into_iter().flat_map(|offsets| offsets.iter());
-        offsets.filter(move |(key, value)| is_forgotten(key, value)).map(|((topic, partition), _)| {
+    /// Records that forget some of a group's offsets, with those that open transactions would commit.
+    pub(super) fn forgotten_offsets(
+        &self,
+        id: &GroupId,
+        is_forgotten: impl Fn(&(Arc<str>, PartitionIndex)) -> bool,
+    ) -> Vec<OffsetsRecord> {
+        let committed = self.recorded().offsets().get(id).into_iter().flat_map(|offsets| offsets.keys()).cloned();
+        let all = committed.chain(self.recorded().pending_of(id));
+        let forgotten: SortedSet<(Arc<str>, PartitionIndex)> = all.filter(is_forgotten).collect();
+        let tombstone = |(topic, partition): &(Arc<str>, PartitionIndex)| {
             let (group, topic) = (Arc::clone(id), Arc::clone(topic));
             OffsetsRecord::OffsetCommit { group, topic, partition: *partition, value: None }
-        })
+        };
+        forgotten.iter().map(tombstone).collect()
     }
 }

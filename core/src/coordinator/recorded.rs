@@ -18,8 +18,9 @@ use crate::{
 /// Up to where a group has read, by topic and partition.
 pub type Offsets = SortedMap<(Arc<str>, PartitionIndex), OffsetCommitValue>;
 
-/// Offsets of one producer's open transaction. `None`: the partition's offset was committed otherwise meanwhile, and stands.
-type Pending = SortedMap<(GroupId, Arc<str>, PartitionIndex), Option<OffsetCommitValue>>;
+/// Offsets of one producer's open transaction, each with where its record stands. Of two records the later one counts, whichever
+/// transaction ends first: it is the one that compaction leaves. `None`: a later one is committed already.
+type Pending = SortedMap<(GroupId, Arc<str>, PartitionIndex), Option<(Offset, OffsetCommitValue)>>;
 
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Recorded {
@@ -54,12 +55,28 @@ impl Recorded {
         self.pending.values().flat_map(|pending| pending.keys()).map(|(group, ..)| group)
     }
 
+    /// Partitions that open transactions have offsets of, for one group.
+    pub fn pending_of<'a>(&'a self, id: &'a GroupId) -> impl Iterator<Item = (Arc<str>, PartitionIndex)> + 'a {
+        let first = move || (Arc::clone(id), Arc::from(""), PartitionIndex::MIN);
+        let of_group =
+            move |pending: &'a Pending| pending.range(first()..).take_while(move |((group, ..), _)| group == id);
+        self.pending.values().flat_map(of_group).map(|((_, topic, partition), _)| (Arc::clone(topic), *partition))
+    }
+
     fn end_transaction(&mut self, producer_id: ProducerId, is_committed: bool) {
         let pending = self.pending.remove(&producer_id).filter(|_| is_committed);
-        for ((group, topic, partition), value) in pending.into_iter().flatten() {
-            if value.is_some() {
-                self.apply_offset(&group, (topic, partition), value.as_ref());
-            }
+        for (key, written) in pending.into_iter().flatten() {
+            let Some((at, value)) = written else { continue };
+            self.overtake(&key, at);
+            let (group, topic, partition) = key;
+            self.apply_offset(&group, (topic, partition), Some(&value));
+        }
+    }
+
+    /// The record at `at` counts: those of open transactions before it never will.
+    fn overtake(&mut self, key: &(GroupId, Arc<str>, PartitionIndex), at: Offset) {
+        for pending in self.pending.values_mut().filter_map(|pending| pending.get_mut(key)) {
+            pending.take_if(|(written, _)| *written < at);
         }
     }
 
@@ -89,18 +106,20 @@ impl Decided for Recorded {
     type Record = OffsetsRecord;
     type After = ();
 
-    fn apply(&mut self, record: &OffsetsRecord, _: Offset) {
+    fn apply(&mut self, record: &OffsetsRecord, at: Offset) {
         match record {
             OffsetsRecord::OffsetCommit { group, topic, partition, value } => {
                 let key = (Arc::clone(group), Arc::clone(topic), *partition);
-                let pending = self.pending.values_mut().filter_map(|pending| pending.get_mut(&key));
-                pending.for_each(|pending| *pending = None);
+                match value {
+                    Some(_) => self.overtake(&key, at),
+                    None => self.pending.values_mut().for_each(|pending| _ = pending.remove(&key)),
+                }
                 self.apply_offset(group, (Arc::clone(topic), *partition), value.as_ref());
             }
             OffsetsRecord::InTransaction { producer: (producer_id, _), offset } => {
                 if let OffsetsRecord::OffsetCommit { group, topic, partition, value } = &**offset {
                     let key = (Arc::clone(group), Arc::clone(topic), *partition);
-                    self.pending.entry(*producer_id).or_default().insert(key, value.clone());
+                    self.pending.entry(*producer_id).or_default().insert(key, value.clone().map(|value| (at, value)));
                 }
             }
             OffsetsRecord::TransactionEnded { producer_id, is_committed } => {

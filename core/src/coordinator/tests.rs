@@ -1,7 +1,10 @@
 //! A coordinator over a log that is a list of records.
 
 use super::{
-    group::classic::{Joining, Syncing},
+    group::{
+        classic::{Joining, Syncing},
+        consumer::{AWAY, Beating, TopicView},
+    },
     offsets::{CommittedOffset, Committing},
     *,
 };
@@ -93,7 +96,14 @@ impl Stage {
             is_new: true,
         };
         let (leader_epoch, metadata) = (-1, "".into());
-        let committed = CommittedOffset { topic: "t".into(), partition: 0, offset, leader_epoch, metadata };
+        let committed = CommittedOffset {
+            topic: "t".into(),
+            topic_id: TopicId::ZERO,
+            partition: 0,
+            offset,
+            leader_epoch,
+            metadata,
+        };
         self.coordinator.commit(at(seconds), &"g".into(), committing, vec![committed])
     }
 
@@ -201,6 +211,70 @@ fn what_is_committed_after_an_offset_of_a_transaction_stands() {
 }
 
 #[test]
+fn offsets_of_an_open_transaction_go_with_their_topic() {
+    let mut stage = Stage::new();
+    stage.commit_in(Some((7, 0)), ("", -1), 9).unwrap();
+    stage.settle(0);
+    stage.coordinator.on_topic_deleted("t");
+    stage.settle(0);
+    stage.end_transaction(7, true);
+    assert_eq!(stage.offset(), None);
+}
+
+#[test]
+fn an_offset_that_an_open_transaction_commits_anew_does_not_expire() {
+    let mut stage = Stage::new();
+    stage.commit(0, ("", -1), 5).unwrap();
+    stage.commit_as(2 * WEEK, Some((7, 0)), ("", -1), 9).unwrap();
+    stage.settle(2 * WEEK);
+    stage.coordinator.expire_offsets(at(2 * WEEK));
+    stage.settle(2 * WEEK);
+    stage.end_transaction(7, true);
+    assert_eq!(stage.offset(), Some(9));
+}
+
+/// One topic of two partitions.
+struct OneTopic;
+
+impl TopicView for OneTopic {
+    fn version(&self) -> u64 {
+        1
+    }
+
+    fn topic(&self, _: &str) -> Option<(TopicId, i32)> {
+        Some((TopicId([1; 16]), 2))
+    }
+
+    fn names(&self) -> Vec<&str> {
+        vec!["t"]
+    }
+}
+
+#[test]
+fn a_static_member_that_is_away_has_its_session_whatever_it_was_to_give_up() {
+    let mut stage = Stage::new();
+    for (member, epoch) in [("a", 0), ("b", 0), ("a", 1), ("a", AWAY)] {
+        let (instance, topics) = (Some(member.into()), Some(vec!["t".into()]));
+        let beating = Beating {
+            member: member.into(),
+            epoch,
+            instance,
+            topics,
+            rebalance_timeout: Some(1000),
+            ..Beating::default()
+        };
+        stage.coordinator.beat(at(0), &OneTopic, (RequestId(1), &"g".into()), &beating).unwrap();
+        stage.settle(0);
+    }
+    let mut members_at = |seconds| {
+        stage.coordinator.on_tick(at(seconds));
+        stage.settle(seconds);
+        stage.coordinator.committed().consumers()["g"].members.len()
+    };
+    assert_eq!((members_at(44), members_at(45)), (2, 0));
+}
+
+#[test]
 fn who_waits_for_a_coordinator_that_goes_looks_for_another() {
     let mut stage = Stage::new();
     stage.commit(0, ("", -1), 5).unwrap();
@@ -271,7 +345,14 @@ fn a_long_group_id_is_not_written_without_end() {
         producer: None,
         is_new: true,
     };
-    let offset = CommittedOffset { topic: "t".into(), partition: 0, offset: 0, leader_epoch: -1, metadata: "".into() };
+    let offset = CommittedOffset {
+        topic: "t".into(),
+        topic_id: TopicId::ZERO,
+        partition: 0,
+        offset: 0,
+        leader_epoch: -1,
+        metadata: "".into(),
+    };
     let mut commit = |count| stage.coordinator.commit(at(0), &id, committing, vec![offset.clone(); count]).err();
     assert_eq!((commit(300), commit(200)), (Some(ErrorCode::InvalidCommitOffsetSize), None));
 }

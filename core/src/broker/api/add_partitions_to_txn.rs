@@ -31,6 +31,7 @@ use crate::{
         transactions::{Transactions, of_old},
         wait::asking::AskedTransaction,
     },
+    config::topic::is_internal,
     coordinator::transaction::{Adding, Marked, NamedPartition},
     error::ErrorCode,
     ids::*,
@@ -77,19 +78,19 @@ impl Transactions {
                 topic.partitions.iter().map(move |index| (Arc::clone(&name), *index))
             })
         };
-        let is_there = |(topic, index): &NamedPartition| {
-            topics.find(topic, TopicId::ZERO).is_ok_and(|topic| (0..topic.partitions).contains(index))
+        let refused = |(topic, index): &NamedPartition| match topics.find(topic, TopicId::ZERO) {
+            // Markers are not to be written where no client writes.
+            _ if is_internal(topic) && ask.version < BROKERS_FROM => Some(ErrorCode::TopicAuthorizationFailed),
+            Ok(topic) if (0..topic.partitions).contains(index) => None,
+            _ => Some(ErrorCode::UnknownTopicOrPartition),
         };
         let producer = (asked.producer_id, asked.producer_epoch);
         let told = |told: &dyn Fn(&NamedPartition) -> Option<ErrorCode>| {
             result(asked, |partition| told(partition).map_or(0, |error| of_old(ask.version, error).code()))
         };
-        if !partitions().all(|partition| is_there(&partition)) {
-            ask.refuse(turn, ErrorCode::UnknownTopicOrPartition);
-            return told(&|partition| match is_there(partition) {
-                true => Some(ErrorCode::OperationNotAttempted),
-                false => Some(ErrorCode::UnknownTopicOrPartition),
-            });
+        if let Some(error) = partitions().find_map(|partition| refused(&partition)) {
+            ask.refuse(turn, error);
+            return told(&|partition| refused(partition).or(Some(ErrorCode::OperationNotAttempted)));
         }
         let found = match id.is_empty() {
             true => Err(ErrorCode::InvalidRequest),

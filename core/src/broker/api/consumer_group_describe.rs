@@ -95,8 +95,9 @@ fn described(topics: &Topics, ask: Ask, group: &ConsumerGroup) -> DescribedGroup
         told.client_host = StrBytes::from(&*metadata.client_host);
         told.subscribed_topic_names =
             metadata.subscribed_topic_names.iter().map(|name| StrBytes::from(&**name)).collect();
-        told.subscribed_topic_regex = metadata.subscribed_topic_regex.as_deref().map(StrBytes::from);
-        told.assignment = assignment(topics, &member.assigned);
+        told.subscribed_topic_regex =
+            Some(StrBytes::from(metadata.subscribed_topic_regex.as_deref().unwrap_or_default()));
+        told.assignment = assignment(topics, &member.given_in.keys().copied().collect());
         told.target_assignment = assignment(topics, group.targets.get(id).unwrap_or(&none));
         if ask.version >= MEMBER_TYPE_FROM {
             told.member_type = CONSUMER;

@@ -13,6 +13,9 @@
 //! - Which topics a regular expression stands for is looked up with each change of the topics, and not written down; a few
 //!   expressions that RE2 knows are INVALID_REGULAR_EXPRESSION (`core/src/pattern.rs`).
 //! - A classic group that has members is not turned into a consumer group, nor the other way round: it is GROUP_ID_NOT_FOUND.
+//! - A member that is giving up partitions is told of more to give up only once it has, and in its next epoch; Kafka keeps the
+//!   epoch, and tells at once of topics that the member has left.
+//! - A static member may join again under its own member id, as when an answer was lost; Kafka says UNRELEASED_INSTANCE_ID.
 //! - A group has 10,000 members at most, and a coordinator as many groups.
 
 use std::sync::Arc;
@@ -93,11 +96,13 @@ impl Groups {
 
 /// What no coordinator need look at (`throwIfConsumerGroupHeartbeatRequestIsInvalid`).
 fn check(ask: Ask, request: &ConsumerGroupHeartbeatRequest) -> Result<(), Refusal> {
-    let is_empty = |text: &Option<StrBytes>| text.as_ref().is_some_and(|text| text.is_empty());
+    let is_empty = |text: &Option<StrBytes>| text.as_ref().is_some_and(|text| text.trim().is_empty());
     let epoch = request.member_epoch;
     let why = match epoch {
-        _ if request.member_id.is_empty() && (ask.version >= OWN_ID_FROM || epoch != 0) => "MemberId can't be empty.",
-        _ if request.group_id.is_empty() => "GroupId can't be empty.",
+        _ if request.member_id.trim().is_empty() && (ask.version >= OWN_ID_FROM || epoch != 0) => {
+            "MemberId can't be empty."
+        }
+        _ if request.group_id.trim().is_empty() => "GroupId can't be empty.",
         _ if is_empty(&request.instance_id) => "InstanceId can't be empty.",
         _ if is_empty(&request.rack_id) => "RackId can't be empty.",
         0 if request.rebalance_timeout_ms == -1 => "RebalanceTimeoutMs must be provided in first request.",

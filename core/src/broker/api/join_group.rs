@@ -15,6 +15,7 @@
 //!   beyond them it is GROUP_MAX_SIZE_REACHED (KAFKA-7610).
 //! - A member that asks again on another connection has its first request answered with REBALANCE_IN_PROGRESS; Kafka never
 //!   answers that.
+//! - Who joins as a static member with an id that it was told as a dynamic one is refused; there Kafka is at a loss.
 //! - A member names 32 protocols at most; beyond them it is INVALID_REQUEST.
 //! - A member with more than 4 KiB of metadata is GROUP_MAX_SIZE_REACHED where this broker's members would have more than 64 MiB
 //!   together.

@@ -2,7 +2,7 @@
 //!
 //! Behaviour
 //! - Members go at once, and the others are told to join again.
-//! - An operator may send away static members by their instance ids alone (KIP-345).
+//! - An operator may send away static members by their instance ids alone (KIP-345), those of the consumer protocol too.
 //!
 //! Versions
 //! - 3 several members, each with its own error · 4 flexible · 5 reason
@@ -49,8 +49,9 @@ impl Groups {
             instance: member.group_instance_id.as_deref().map(Arc::from),
         });
         let leaving: Vec<Leaving> = leaving.collect();
+        let group = Arc::from(&*request.group_id);
         let left = match found {
-            Ok(found) => found.leave(turn.now, &Arc::from(&*request.group_id), &leaving).or_else(|error| match error {
+            Ok(found) => found.leave(turn.now, (ask.request, &group), &leaving).or_else(|error| match error {
                 ErrorCode::UnknownMemberId => Ok(vec![Err(error); leaving.len()]),
                 error => Err(error),
             }),
@@ -74,6 +75,12 @@ impl Groups {
             }
             Err(error) => response.error_code = ask.refuse(turn, error),
         }
-        ask.reply(&response)
+        self.after_commit(turn, ask, |error| {
+            let mut response = response.clone();
+            if let Some(error) = error {
+                (response.error_code, response.members) = (error.code(), Vec::new());
+            }
+            response
+        })
     }
 }

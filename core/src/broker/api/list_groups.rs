@@ -32,7 +32,7 @@ impl Groups {
             return ask.reply(&response);
         }
         let fits = |filter: &[StrBytes], word: &str| {
-            filter.is_empty() || filter.iter().any(|asked| asked.eq_ignore_ascii_case(word))
+            filter.is_empty() || filter.iter().any(|asked| asked.trim().eq_ignore_ascii_case(word))
         };
         for group in self.coordinators().flat_map(|(_, coordinator)| coordinator.listed()) {
             if !fits(&request.states_filter, group.state) || !fits(&request.types_filter, group.kind) {

@@ -45,7 +45,7 @@ impl Transactions {
             (states.is_empty() || states.iter().any(|state| **state == *found.status.name()))
                 && (producers.is_empty() || producers.contains(&found.producer_id))
                 && (request.duration_filter < 0
-                    || found.started.0 >= 0 && turn.now.wall.0 - found.started.0 > request.duration_filter)
+                    || turn.now.wall.0.saturating_sub(found.started.0) > request.duration_filter)
                 && pattern.as_ref().is_none_or(|pattern| pattern.matches(id))
         };
         for (id, found) in self.coordinators().flat_map(|(_, coordinator)| coordinator.committed().iter()) {

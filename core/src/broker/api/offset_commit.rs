@@ -3,6 +3,7 @@
 //! Behaviour
 //! - A member says up to where its group has read; the answer waits until that is committed, five seconds at most.
 //! - Of a group with members only they may, in their generation; of one without anybody who names no member.
+//! - A member of the consumer protocol may commit in an earlier epoch what it has had since then (KIP-1251).
 //! - A partition that is not there is refused for itself.
 //!
 //! Versions
@@ -30,8 +31,9 @@ use crate::{
     turn::Turn,
 };
 
-/// The first version that tells a group that is missing.
+/// The first version that has errors of the consumer protocol, and the first such of TxnOffsetCommit.
 const CONSUMER_PROTOCOL_FROM: i16 = 9;
+const IN_TRANSACTIONS_FROM: i16 = 6;
 
 impl Groups {
     pub(in crate::broker) fn on_offset_commit(
@@ -64,7 +66,7 @@ impl Groups {
             generation: request.generation_id_or_member_epoch,
             producer,
             retention: u64::try_from(request.retention_time_ms).ok().map(Duration::from_millis),
-            is_new: ask.version >= CONSUMER_PROTOCOL_FROM,
+            is_new: ask.version >= if producer.is_some() { IN_TRANSACTIONS_FROM } else { CONSUMER_PROTOCOL_FROM },
         };
         let group = Arc::from(&*request.group_id);
         let committed = self
@@ -108,7 +110,8 @@ fn sort_out(
             row.partition_index = partition.partition_index;
             let is_there = |topic: &&crate::controller::Topic| (0..topic.partitions).contains(&row.partition_index);
             match (found.map(|topic| Some(topic).filter(is_there)), &name) {
-                (Ok(Some(_)), Some(name)) => offsets.push(CommittedOffset {
+                (Ok(Some(topic)), Some(name)) => offsets.push(CommittedOffset {
+                    topic_id: topic.id,
                     topic: Arc::clone(name),
                     partition: partition.partition_index,
                     offset: partition.committed_offset,

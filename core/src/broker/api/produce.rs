@@ -153,7 +153,9 @@ impl Topics {
                 if *producer.get_or_insert(of_batch) != of_batch || !partition.is_led() {
                     continue;
                 }
-                let first_sequence = header.base_sequence;
+                // Where each transaction has an epoch of its own it begins at 0, however little is known of its producer.
+                let is_new = ask.version >= ADDED_FROM && partition.log().producers().get(header.producer_id).is_none();
+                let first_sequence = if is_new { 0 } else { header.base_sequence };
                 if let Some(guard) = partition.begin_asking(turn, of_batch, first_sequence) {
                     begun.push(Begun { id, first_sequence, guard });
                     partitions.push((Arc::clone(&name), sent.partition));

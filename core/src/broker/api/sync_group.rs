@@ -25,6 +25,9 @@ use crate::{
     turn::Turn,
 };
 
+/// The first version in which a member says by which protocol it was assigned.
+const PROTOCOL_FROM: i16 = 5;
+
 impl Groups {
     pub(in crate::broker) fn on_sync_group(
         &mut self,
@@ -34,6 +37,11 @@ impl Groups {
         request: SyncGroupRequest,
     ) -> Handled {
         let found = match request.group_id.is_empty() {
+            _ if ask.version >= PROTOCOL_FROM
+                && (request.protocol_type.is_none() || request.protocol_name.is_none()) =>
+            {
+                Err(ErrorCode::InconsistentGroupProtocol)
+            }
             true => Err(ErrorCode::InvalidGroupId),
             false => self.coordinator(topics, &request.group_id),
         };

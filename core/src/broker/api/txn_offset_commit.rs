@@ -11,6 +11,7 @@
 //! Differs from Kafka
 //! - Offsets whose records are more than 8 MiB together, metadata aside, are INVALID_COMMIT_OFFSET_SIZE; Kafka takes what fits in
 //!   one batch.
+//! - Its transaction is looked at before its partitions are; Kafka tells of those that are not there first.
 
 use std::sync::Arc;
 
@@ -84,6 +85,9 @@ impl Groups {
 fn check(topics: &Topics, ask: Ask, request: &TxnOffsetCommitRequest, verified: &Verified) -> Result<(), ErrorCode> {
     if request.transactional_id.is_empty() {
         return Err(ErrorCode::InvalidRequest);
+    }
+    if request.group_id.is_empty() {
+        return Err(ErrorCode::InvalidGroupId);
     }
     let topic = topics.catalog.topic_named(OFFSETS_TOPIC).ok_or(ErrorCode::NotCoordinator)?;
     let id = TopicPartition { topic: topic.id, partition: partition_of(&request.group_id, topic.partitions) };

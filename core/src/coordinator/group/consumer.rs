@@ -66,6 +66,8 @@ pub struct ConsumerMember {
     pub assigned: Assigned,
     /// What it had and is to give up. Nobody else is given any of it before it says that it did.
     pub revoking: Assigned,
+    /// The epoch in which it was given each of what is `assigned` or `revoking`.
+    pub given_in: SortedMap<TopicPartition, i32>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -165,8 +167,27 @@ impl ConsumerMember {
             2 => Standing::Releasing,
             _ => Standing::Stable,
         };
-        self.assigned = assigned(&value.assigned_partitions);
-        self.revoking = assigned(&value.partitions_pending_revocation);
+        let epoch = self.epoch;
+        let given = |topics: &[OwnedTopic]| -> SortedMap<TopicPartition, i32> {
+            topics.iter().flat_map(|topic| given_in(topic, epoch)).collect()
+        };
+        let (assigned, revoking) = (given(&value.assigned_partitions), given(&value.partitions_pending_revocation));
+        (self.assigned, self.revoking) = (assigned.keys().copied().collect(), revoking.keys().copied().collect());
+        self.given_in = assigned.into_iter().chain(revoking).collect();
+    }
+
+    /// Whether what it read in `epoch` of this partition is still its to commit: nobody else has had it since (G6, KIP-1251).
+    pub fn has_had_since(&self, epoch: i32, partition: TopicPartition) -> bool {
+        self.given_in.get(&partition).is_some_and(|given| (*given..=self.epoch).contains(&epoch))
+    }
+
+    fn owned_topics(&self, partitions: &Assigned) -> Vec<OwnedTopic> {
+        let owned = |AssignedTopic { topic_id, partitions }| {
+            let given = |&partition: &PartitionIndex| self.given_in.get(&TopicPartition { topic: topic_id, partition });
+            let epochs = partitions.iter().map(|partition| *given(partition).unwrap_or(&self.epoch));
+            OwnedTopic { topic_id, assignment_epochs: Some(epochs.collect()), partitions }
+        };
+        by_topic(partitions).into_iter().map(owned).collect()
     }
 
     fn standing_record(&self) -> ConsumerGroupCurrentMemberAssignmentValue {
@@ -174,10 +195,16 @@ impl ConsumerMember {
             member_epoch: self.epoch,
             previous_member_epoch: self.previous_epoch,
             state: self.standing as i8,
-            assigned_partitions: by_topic(&self.assigned),
-            partitions_pending_revocation: by_topic(&self.revoking),
+            assigned_partitions: self.owned_topics(&self.assigned),
+            partitions_pending_revocation: self.owned_topics(&self.revoking),
         }
     }
+}
+
+/// Where the record does not say it, as one of an older Kafka, it is `epoch`.
+fn given_in(topic: &OwnedTopic, epoch: i32) -> impl Iterator<Item = (TopicPartition, i32)> {
+    let epochs = topic.assignment_epochs.iter().flatten().copied().chain(std::iter::repeat(epoch));
+    topic.partitions.iter().map(|&partition| TopicPartition { topic: topic.topic_id, partition }).zip(epochs)
 }
 
 fn assigned(topics: &[AssignedTopic]) -> Assigned {

@@ -233,6 +233,14 @@ fn a_producer_begins_with_the_first_that_it_sent() {
     assert_eq!(state.check(&transactional(7, 0, 0, 0), client), Ok(None));
 }
 
+#[test]
+fn what_a_fenced_producer_sends_does_not_hold_up_its_successor() {
+    let mut state = ProducerState::new(DAY);
+    state.update(&transactional(7, 1, 0, 0), None, Timestamp(1));
+    state.begin_asking((7, 0), 0, Timestamp(1));
+    assert_eq!(state.check(&transactional(7, 1, 1, 1), CLIENT), Ok(None));
+}
+
 /// T7: an earlier coordinator, or one that speaks of an earlier epoch, ends nothing.
 #[test]
 fn markers_of_those_who_were_followed_are_refused() {

@@ -92,7 +92,8 @@ impl Transactions {
     /// # Errors
     /// `OutOfOrderSequenceNumber`.
     pub fn check_first(&self, batch: &BatchHeader) -> Result<(), ErrorCode> {
-        match self.asking.get(&batch.producer_id) {
+        // What a producer of another epoch has sent says nothing of this one.
+        match self.asking.get(&batch.producer_id).filter(|asking| asking.epoch == batch.producer_epoch) {
             Some(asking) if batch.base_sequence > asking.first_sequence => Err(ErrorCode::OutOfOrderSequenceNumber),
             _ => Ok(()),
         }

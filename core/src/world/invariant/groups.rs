@@ -1,4 +1,4 @@
-//! What must hold among the members of a group: G1, G2, G4, G7, G8, and L7 once all is healed.
+//! What must hold among the members of a group: G1, G2, G4, G5, G7, G8, and L7 once all is healed.
 
 use std::sync::Arc;
 
@@ -13,6 +13,7 @@ use crate::{
     decider::Decided,
     ids::{LeaderEpoch, Offset, PartitionIndex, TopicId, TopicPartition},
     record::internal::{OffsetsRecord, TransactionMarker, offsets::GroupMetadataValue},
+    replica::Partition,
     sorted::{SortedMap, SortedSet},
     world::{
         server::Server,
@@ -27,6 +28,8 @@ pub(super) struct GroupGhost {
     epochs: SortedMap<(u32, u32, Arc<str>, Arc<str>), i32>,
     /// How many offsets the world's group had, and in which generation; by server, its life, and who leads the log.
     offsets: SortedMap<(u32, u32, TopicPartition, LeaderEpoch), (i32, usize)>,
+    /// Of each log: the furthest that any of its coordinators has taken as committed.
+    told_to: SortedMap<TopicPartition, Offset>,
 }
 
 impl GroupGhost {
@@ -40,8 +43,9 @@ impl GroupGhost {
     pub fn look(&mut self, index: u32, server: &Server) -> Checked {
         let Some(broker) = server.node.as_ref().and_then(|node| node.broker()) else { return Ok(()) };
         for (log, coordinator) in broker.groups().coordinators() {
-            let epoch = broker.topics().partitions.get(log).map_or(-1, |partition| partition.leader_epoch());
-            self.check_offsets((index, server.life, log, epoch), coordinator.committed())?;
+            let Some(partition) = broker.topics().partitions.get(log) else { continue };
+            self.check_inherited(partition)?;
+            self.check_offsets((index, server.life, log, partition.leader_epoch()), coordinator.committed())?;
             for (id, group) in coordinator.committed().consumers() {
                 check_group(id, group)?;
                 self.check_epochs((index, server.life), id, group)?;
@@ -55,6 +59,22 @@ impl GroupGhost {
             }
         }
         Ok(())
+    }
+
+    /// G5: a coordinator tells of all that those before it have acknowledged, as far as its log has it.
+    fn check_inherited(&mut self, partition: &Partition) -> Checked {
+        let (id, high_watermark) = (partition.id(), partition.high_watermark());
+        let told_to = self.told_to.entry(id).or_default();
+        *told_to = high_watermark.max(*told_to);
+        match partition.epoch_start().unwrap_or(0).min(*told_to) {
+            owed if owed > high_watermark => Err((
+                "G5",
+                format!(
+                    "{id:?}: its coordinator answers by what lies below {high_watermark}, and commits up to {owed} were accepted"
+                ),
+            )),
+            _ => Ok(()),
+        }
     }
 
     /// G7: offsets of topics that stay do not expire while the group has members (G02).

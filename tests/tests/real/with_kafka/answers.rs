@@ -9,6 +9,7 @@ mod fetch;
 mod frames;
 mod groups;
 mod log_dirs;
+mod members;
 mod metadata;
 mod moves;
 mod offsets;
@@ -20,6 +21,8 @@ mod side;
 mod topics;
 mod transactions;
 
+use kafka_wire_core::StrBytes;
+
 pub use both::{Both, compare, compare_clusters};
 pub use side::{Ask, Outcome, Side};
 
@@ -28,4 +31,8 @@ pub fn with<M: Default>(set: impl FnOnce(&mut M)) -> M {
     let mut message = M::default();
     set(&mut message);
     message
+}
+
+fn text(text: &str) -> StrBytes {
+    StrBytes::from(text)
 }

@@ -69,6 +69,22 @@ fn little_moves_and_nobody_has_two_more_than_another() {
 }
 
 #[test]
+fn who_stays_is_given_nothing_when_another_joins() {
+    let ids = ["a", "b", "c", "d", "e", "f"];
+    for partitions in 1..40 {
+        let topics: SortedMap<TopicId, i32> = [(topic(1), partitions)].into_iter().collect();
+        let mut before = assign(None, &all_of(&ids[..1], &Targets::new()), &topics);
+        for count in 2..=ids.len() {
+            let after = assign(None, &all_of(&ids[..count], &before), &topics);
+            for (id, had) in &before {
+                assert!(after[id].iter().all(|partition| had.contains(partition)), "{id} of {count}, {partitions}");
+            }
+            before = after;
+        }
+    }
+}
+
+#[test]
 fn ranges_follow_each_other() {
     let topics: SortedMap<TopicId, i32> = [(topic(1), 5)].into_iter().collect();
     let targets = assign(Some("range".into()), &all_of(&["a", "b"], &Targets::new()), &topics);

@@ -35,7 +35,12 @@ pub(super) fn assign(members: &Subscribers, topics: &SortedMap<TopicId, i32>) ->
             counts[index] += 1;
         }
     }
-    while balance(&mut owners, &mut counts, &takers) {}
+    // Nobody gives below its share while another has more than that: it would be given others in their place.
+    let (all, takes) =
+        (owners.len() as u32, members.values().filter(|member| !member.topics.is_empty()).count().max(1) as u32);
+    for kept in [all.div_ceil(takes), all / takes, 0] {
+        while balance(&mut owners, &mut counts, &takers, kept) {}
+    }
     let mut targets: Vec<SortedSet<TopicPartition>> = vec![SortedSet::new(); ids.len()];
     for (partition, index) in &owners {
         targets[*index].insert(*partition);
@@ -58,10 +63,13 @@ fn least_of(takers: &[usize], counts: &[u32]) -> Option<usize> {
     takers.iter().copied().min_by_key(|index| counts[*index])
 }
 
-/// Looks at every partition once. True if any moved.
-fn balance(owners: &mut SortedMap<TopicPartition, usize>, counts: &mut [u32], takers: &Takers) -> bool {
+/// Looks once at every partition of who has more than `kept`. True if any moved.
+fn balance(owners: &mut SortedMap<TopicPartition, usize>, counts: &mut [u32], takers: &Takers, kept: u32) -> bool {
     let mut has_moved = false;
     for (partition, owner) in owners.iter_mut() {
+        if counts[*owner] <= kept {
+            continue;
+        }
         let least = takers.get(&partition.topic).and_then(|takers| least_of(takers, counts));
         if let Some(least) = least.filter(|least| counts[*least] + 1 < counts[*owner]) {
             (counts[*owner], counts[least]) = (counts[*owner] - 1, counts[least] + 1);

@@ -45,7 +45,7 @@ impl Classic {
             Some((member, ErrorCode::InconsistentGroupProtocol))
         } else if joining.member.is_none() {
             return self.join_new(now, options, (joining, new_id), out);
-        } else if self.expected.contains_key(&member) {
+        } else if self.expected.contains_key(&member) && joining.instance.is_none() {
             return self.add(now, options, (joining, member), out);
         } else {
             match self.check_member(&member, joining.instance.as_deref()) {

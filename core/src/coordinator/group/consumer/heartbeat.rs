@@ -6,7 +6,7 @@ use super::{AWAY, Assigned, ConsumerGroup, ConsumerMember, draft::Draft, reconci
 use crate::{
     coordinator::{
         GroupId, MemberId, Refusal,
-        group::assign::{Subscriber, assign},
+        group::assign::{ASSIGNORS, Subscriber, assign},
     },
     error::ErrorCode,
     ids::*,
@@ -69,7 +69,7 @@ pub(in crate::coordinator) fn heartbeat(
     find_member(id, &mut draft, beating)?;
     let before = draft.group.members.get(&beating.member).cloned().unwrap_or_default();
     let metadata = updated(&before.metadata, beating);
-    let has_changed = metadata.subscribed_topic_names != before.metadata.subscribed_topic_names
+    let mut has_changed = metadata.subscribed_topic_names != before.metadata.subscribed_topic_names
         || metadata.subscribed_topic_regex != before.metadata.subscribed_topic_regex;
     if let Some(text) = &metadata.subscribed_topic_regex
         && let Err(why) = draft.group.pattern(text)
@@ -78,7 +78,9 @@ pub(in crate::coordinator) fn heartbeat(
         return Err(Refusal::new(ErrorCode::InvalidRegularExpression, why));
     }
     if metadata != before.metadata || !draft.group.members.contains_key(&beating.member) {
+        let assignor = preferred_assignor(&draft.group);
         draft.set_metadata(&beating.member, metadata);
+        has_changed |= preferred_assignor(&draft.group) != assignor;
     }
     if has_changed || has_news {
         let hash = metadata_hash(&draft.group, topics);
@@ -95,8 +97,8 @@ pub(in crate::coordinator) fn heartbeat(
     if next != standing {
         draft.set_standing(&beating.member, &next);
     }
-    let is_full = beating.epoch == 0
-        || (beating.rebalance_timeout.is_some() && beating.topics.is_some() && beating.owned.is_some());
+    let subscribes = beating.topics.is_some() || beating.regex.is_some();
+    let is_full = beating.epoch == 0 || (beating.rebalance_timeout.is_some() && subscribes && beating.owned.is_some());
     let assignment = (is_full || next.assigned != before.assigned).then(|| next.assigned.clone());
     Ok((draft.records, Beaten { member: Arc::clone(&beating.member), epoch: next.epoch, assignment }))
 }
@@ -166,6 +168,8 @@ fn check_epoch(member: &ConsumerMember, said: i32, owned: Option<&Assigned>) -> 
         Err(Refusal::new(ErrorCode::FencedMemberEpoch, why))
     };
     match said {
+        // It was fenced, has given up everything, and joins anew under the name that it had.
+        0 => Ok(()),
         said if said > member.epoch => fenced("greater"),
         said if said < member.epoch && !(said == member.previous_epoch && has_less()) => fenced("smaller"),
         _ => Ok(()),
@@ -229,7 +233,7 @@ fn set_targets(draft: &mut Draft<'_>, topics: &dyn TopicView) {
         (Arc::clone(id), Subscriber { instance, topics: topics.collect(), before })
     };
     let subscribers: SortedMap<MemberId, Subscriber> = draft.group.members.iter().map(subscriber).collect();
-    let targets = assign(preferred_assignor(&draft.group), &subscribers, &there.values().copied().collect());
+    let targets = assign(Some(preferred_assignor(&draft.group)), &subscribers, &there.values().copied().collect());
     for (member, target) in &targets {
         if draft.group.targets.get(member) != Some(target) {
             draft.set_target(member, target);
@@ -239,10 +243,13 @@ fn set_targets(draft: &mut Draft<'_>, topics: &dyn TopicView) {
 }
 
 /// The one that most members ask for.
-fn preferred_assignor(group: &ConsumerGroup) -> Option<Arc<str>> {
+fn preferred_assignor(group: &ConsumerGroup) -> Arc<str> {
     let mut votes: SortedMap<&Arc<str>, usize> = SortedMap::new();
     for assignor in group.members.values().filter_map(|member| member.metadata.server_assignor.as_ref()) {
         *votes.entry(assignor).or_default() += 1;
     }
-    votes.into_iter().max_by_key(|(_, count)| *count).map(|(assignor, _)| Arc::clone(assignor))
+    votes
+        .into_iter()
+        .max_by_key(|(_, count)| *count)
+        .map_or_else(|| ASSIGNORS[0].into(), |(assignor, _)| Arc::clone(assignor))
 }

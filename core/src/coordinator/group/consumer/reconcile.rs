@@ -35,7 +35,9 @@ fn step(
     let (mut kept, revoked): (Assigned, Assigned) = (kept.into_iter().collect(), revoked.into_iter().collect());
     let next = |epoch: i32, standing: Standing, assigned: Assigned, revoking: Assigned| {
         let previous_epoch = if epoch == member.epoch { member.previous_epoch } else { member.epoch };
-        ConsumerMember { epoch, previous_epoch, standing, assigned, revoking, ..member.clone() }
+        let given = |partition: &TopicPartition| (*partition, *member.given_in.get(partition).unwrap_or(&epoch));
+        let given_in = assigned.iter().chain(&revoking).map(given).collect();
+        ConsumerMember { epoch, previous_epoch, standing, assigned, revoking, given_in, ..member.clone() }
     };
     if !revoked.is_empty() && may_own(owned, &revoked) {
         return next(epoch, Standing::Revoking, kept, revoked);

@@ -2,7 +2,7 @@
 
 use std::{sync::Arc, time::Duration};
 
-use super::{ConsumerGroup, ConsumerMember, Standing};
+use super::{ConsumerGroup, ConsumerMember};
 use crate::{
     coordinator::MemberId,
     sorted::SortedMap,
@@ -38,11 +38,18 @@ impl Sessions {
     pub fn see(&mut self, now: Instant, id: &MemberId, member: &ConsumerMember) {
         let before = self.members.get(id).and_then(|session| session.revoke_by);
         let timeout = Duration::from_millis(member.metadata.rebalance_timeout.max(0) as u64);
-        let revoke_by = (member.standing == Standing::Revoking).then(|| match before {
+        let revoke_by = (!member.revoking.is_empty()).then(|| match before {
             Some((epoch, by)) if epoch == member.epoch => (epoch, by),
             _ => (member.epoch, now + timeout),
         });
         self.members.insert(Arc::clone(id), Session { until: now + SESSION_TIMEOUT, revoke_by });
+    }
+
+    /// A static member that is away has given up everything. It is waited for until its session is over.
+    pub fn excuse(&mut self, id: &MemberId) {
+        if let Some(session) = self.members.get_mut(id) {
+            session.revoke_by = None;
+        }
     }
 
     pub fn forget(&mut self, id: &MemberId) {

@@ -36,8 +36,16 @@ structures! {
         previous_member_epoch: i32 = "previousMemberEpoch",
         /// 0: it has all that it is to have; 1: it is to give up some; 2: others are to give up some for it.
         state: i8 = "state",
-        assigned_partitions: Vec<AssignedTopic> = "assignedPartitions",
-        partitions_pending_revocation: Vec<AssignedTopic> = "partitionsPendingRevocation",
+        assigned_partitions: Vec<OwnedTopic> = "assignedPartitions",
+        partitions_pending_revocation: Vec<OwnedTopic> = "partitionsPendingRevocation",
+    }
+
+    /// Partitions of one topic that a member has.
+    OwnedTopic {
+        topic_id: TopicId = "topicId",
+        partitions: Vec<PartitionIndex> = "partitions",
+        /// In which of its epochs it was given each (KIP-1251).
+        assignment_epochs: Option<Vec<i32>> = "assignmentEpochs" tag 0,
     }
 
     /// Partitions of one topic.

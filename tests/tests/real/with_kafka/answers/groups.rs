@@ -17,15 +17,11 @@ use kafka_wire::{
 use kafka_wire_core::StrBytes;
 use ottla_core::wire::Api;
 
-use super::{Both, Outcome, Side, compare, with};
+use super::{Both, Outcome, Side, compare, text, with};
 
 /// What a consumer of the topic `grouped` says, and is told.
 const SUBSCRIPTION: &[u8] = b"\0\0\0\0\0\x01\0\x07grouped\xff\xff\xff\xff";
 const ASSIGNMENT: &[u8] = b"\0\0\0\0\0\x01\0\x07grouped\0\0\0\x01\0\0\0\0\xff\xff\xff\xff";
-
-fn text(text: &str) -> StrBytes {
-    StrBytes::from(text)
-}
 
 fn finding(version: i16, kind: i8, keys: &[&str]) -> FindCoordinatorRequest {
     with(|request: &mut FindCoordinatorRequest| {
@@ -40,7 +36,7 @@ fn finding(version: i16, kind: i8, keys: &[&str]) -> FindCoordinatorRequest {
 }
 
 /// Waits until both have a coordinator.
-fn find(both: &mut Both) {
+pub(super) fn find(both: &mut Both) {
     for side in [&mut both.kafka, &mut both.ours] {
         while side.ask(3, &finding(3, 0, &["any"])).answer().expect("an answer").error_code != 0 {
             sleep(Duration::from_millis(20));
@@ -163,7 +159,8 @@ fn committing(side: &Side, version: i16, group: &str, (member, generation): (&St
                 10.. => topic.topic_id = side.topic_id(name),
                 _ => topic.name = text(name),
             }
-            topic.partitions = vec![partition(0, "kept"), partition(1, &"long".repeat(2000)), partition(9, "")];
+            topic.partitions =
+                vec![partition(0, &"é".repeat(3000)), partition(1, &"long".repeat(2000)), partition(9, "")];
         })
     };
     with(|request: &mut OffsetCommitRequest| {
@@ -173,7 +170,7 @@ fn committing(side: &Side, version: i16, group: &str, (member, generation): (&St
     })
 }
 
-fn fetching(side: &Side, version: i16, group: &str, names: Option<&[&str]>) -> OffsetFetchRequest {
+pub(super) fn fetching(side: &Side, version: i16, group: &str, names: Option<&[&str]>) -> OffsetFetchRequest {
     with(|request: &mut OffsetFetchRequest| {
         if version < 8 {
             request.group_id = text(group);
@@ -213,6 +210,7 @@ fn a_member_joins_and_leaves_in_every_version() {
             let members = join(both, version, &group);
             let sync = version.min(*Api::SyncGroup.served().end());
             both.ask("of another generation", sync, |side| syncing(sync, &group, &members[side.name], 7));
+            both.ask("without its protocol", 5, |side| syncing(4, &group, &members[side.name], 1));
             both.ask("the leader's", sync, |side| syncing(sync, &group, &members[side.name], 1));
             both.ask("again", sync, |side| syncing(sync, &group, &members[side.name], 1));
             for beat in Api::Heartbeat.served() {
@@ -337,6 +335,8 @@ fn offsets_are_committed_fetched_and_deleted() {
         for version in Api::DeleteGroups.served() {
             both.ask("one and a missing one", version, |_| deleting(&format!("offsets-{}", version + 2)));
         }
+        let twice = with(|request: &mut DeleteGroupsRequest| request.groups_names = vec![text("offsets-7"); 2]);
+        both.ask("one twice", 2, |_| twice.clone());
     });
 }
 
@@ -348,7 +348,7 @@ fn groups_are_listed() {
         commit(both, "of nobody", 8, "listing-offsets", (&StrBytes::default(), -1));
         for version in Api::ListGroups.served() {
             let filters: &[(&[&str], &[&str])] = match version {
-                5.. => &[(&[], &[]), (&["empty"], &[]), (&["Dead"], &[]), (&[], &["Classic"]), (&[], &["consumer"])],
+                5.. => &[(&[], &[]), (&[" empty "], &[]), (&["Dead"], &[]), (&[], &["Classic"]), (&[], &["consumer"])],
                 4 => &[(&[], &[]), (&["Empty"], &[]), (&["Stable"], &[])],
                 _ => &[(&[], &[])],
             };

@@ -3,20 +3,24 @@
 use std::{collections::BTreeMap, thread::sleep, time::Duration};
 
 use kafka_wire::{
-    AddOffsetsToTxnRequest, AddPartitionsToTxnRequest, AddPartitionsToTxnResponse, DescribeProducersRequest,
-    DescribeProducersResponse, DescribeTransactionsRequest, DescribeTransactionsResponse, EndTxnRequest,
-    FindCoordinatorRequest, InitProducerIdRequest, ListTransactionsRequest, ListTransactionsResponse, ProduceRequest,
-    ProduceResponse, TxnOffsetCommitRequest, WriteTxnMarkersRequest, WriteTxnMarkersResponse,
+    AddOffsetsToTxnRequest, AddPartitionsToTxnRequest, AddPartitionsToTxnResponse, DeleteGroupsRequest,
+    DescribeProducersRequest, DescribeProducersResponse, DescribeTransactionsRequest, DescribeTransactionsResponse,
+    EndTxnRequest, FindCoordinatorRequest, InitProducerIdRequest, ListTransactionsRequest, ListTransactionsResponse,
+    ProduceRequest, ProduceResponse, TxnOffsetCommitRequest, WriteTxnMarkersRequest, WriteTxnMarkersResponse,
     add_partitions_to_txn_request::AddPartitionsToTxnTopic,
     describe_producers_request::TopicRequest,
     produce_request::{PartitionProduceData, TopicProduceData},
     txn_offset_commit_request::{TxnOffsetCommitRequestPartition, TxnOffsetCommitRequestTopic},
     write_txn_markers_request::{WritableTxnMarker, WritableTxnMarkerTopic},
 };
-use kafka_wire_core::StrBytes;
 use ottla_core::wire::Api;
 
-use super::{Both, Side, compare, records::batch_at, with};
+use super::{
+    Both, Side, compare,
+    groups::{fetching, find},
+    records::batch_at,
+    text, with,
+};
 
 const ID: &str = "wrong";
 const TOPIC: &str = "transactions";
@@ -25,10 +29,6 @@ const GROUP: &str = "strangers";
 /// Of each side, by its name.
 type Ids = BTreeMap<&'static str, i64>;
 
-fn text(text: &str) -> StrBytes {
-    StrBytes::from(text)
-}
-
 fn init(id: &str) -> InitProducerIdRequest {
     with(|request: &mut InitProducerIdRequest| {
         (request.transactional_id, request.transaction_timeout_ms) = (Some(text(id)), 60_000);
@@ -36,7 +36,7 @@ fn init(id: &str) -> InitProducerIdRequest {
 }
 
 /// Both give the id to a producer, and know who coordinates the group.
-fn begin(both: &mut Both, id: &str) -> Ids {
+pub(super) fn begin(both: &mut Both, id: &str) -> Ids {
     let begin_one = |side: &mut Side| {
         for (kind, key) in [(0, GROUP), (1, id)] {
             let find = with(|request: &mut FindCoordinatorRequest| (request.key_type, request.key) = (kind, text(key)));
@@ -85,7 +85,7 @@ fn producing(id: Option<&str>, producer: i64, epoch: i16, sequence: i32) -> Prod
     })
 }
 
-fn offsets(id: &str, producer: i64, epoch: i16, member: (&str, i32)) -> TxnOffsetCommitRequest {
+pub(super) fn offsets(id: &str, producer: i64, epoch: i16, member: (&str, i32)) -> TxnOffsetCommitRequest {
     with(|request: &mut TxnOffsetCommitRequest| {
         (request.transactional_id, request.group_id) = (text(id), text(GROUP));
         (request.producer_id, request.producer_epoch) = (producer, epoch);
@@ -132,6 +132,14 @@ fn ends_and_partitions_of_transactions_that_are_not() {
             both.ask_settled("a partition that is not there", version, |side| adding(ID, id(side), 0, 7), in_order);
             both.ask("another epoch", version, |side| adding(ID, id(side), 1, 0));
             both.ask("nobody's id", version, |side| adding("nobody", id(side), 0, 0));
+            for topic in ["__transaction_state", "__consumer_offsets"] {
+                both.ask(topic, version, |side| {
+                    let mut request = adding(ID, id(side), 0, 0);
+                    (request.v3_and_below_topics[0].name, request.v3_and_below_topics[0].partitions) =
+                        (text(topic), vec![0]);
+                    request
+                });
+            }
         }
         both.ask("another epoch", 3, |side| {
             with(|request: &mut AddOffsetsToTxnRequest| {
@@ -188,6 +196,84 @@ fn mark(both: &mut Both) {
     both.ask_settled("when it is over", 0, describing, settle);
 }
 
+fn only_error(told: &mut ProduceResponse) {
+    let told = &mut told.responses[0].partition_responses[0];
+    (told.log_start_offset, told.error_message) = (-1, None);
+}
+
+#[test]
+fn a_transaction_begins_at_its_first_batch_and_goes_on_whatever_a_zombie_sends() {
+    compare(|both| {
+        both.create("haunted", 1, &[]);
+        begin(both, "haunted");
+        let ids = begin(both, "haunted");
+        for (what, epoch, sequence) in
+            [("the second first", 1, 1), ("the first", 1, 0), ("a zombie's", 0, 0), ("the second", 1, 1)]
+        {
+            let request = |side: &Side| {
+                let mut request = producing(Some("haunted"), ids[side.name], epoch, sequence);
+                request.topic_data[0].name = text("haunted");
+                request
+            };
+            both.ask_settled(what, 12, request, only_error);
+        }
+    });
+}
+
+/// Of partition 0 of the topic that has the group's name.
+fn commit_in(both: &mut Both, (id, ids): (&str, &Ids), group: &str, offset: i64) {
+    both.ask("an offset", 5, |side| {
+        let mut request = offsets(id, ids[side.name], 0, ("", -1));
+        (request.group_id, request.topics[0].name) = (text(group), text(group));
+        request.topics[0].partitions[0].committed_offset = offset;
+        request
+    });
+}
+
+/// Commits the transaction, and waits until its markers are written.
+fn end(both: &mut Both, id: &str, ids: &Ids) {
+    both.ask_settled("its end", 5, |side| ending(id, ids[side.name], 0, true), |told| told.producer_id = 0);
+    begin(both, id);
+}
+
+fn fetch_stable(both: &mut Both, what: &str, group: &str) {
+    both.ask(what, 8, |side| {
+        let mut request = fetching(side, 8, group, Some(&[group]));
+        request.require_stable = true;
+        request
+    });
+}
+
+#[test]
+fn of_two_transactions_the_offset_counts_that_was_sent_last() {
+    compare(|both| {
+        both.create("raced", 1, &[]);
+        find(both);
+        let (first, second) = (begin(both, "raced-first"), begin(both, "raced-second"));
+        commit_in(both, ("raced-first", &first), "raced", 1);
+        commit_in(both, ("raced-second", &second), "raced", 2);
+        end(both, "raced-second", &second);
+        fetch_stable(both, "while one is open", "raced");
+        end(both, "raced-first", &first);
+        fetch_stable(both, "after both", "raced");
+    });
+}
+
+#[test]
+fn offsets_of_an_open_transaction_go_with_their_group() {
+    compare(|both| {
+        both.create("orphaned", 1, &[]);
+        find(both);
+        let ids = begin(both, "orphaned");
+        commit_in(both, ("orphaned", &ids), "orphaned", 3);
+        let deleting = with(|request: &mut DeleteGroupsRequest| request.groups_names = vec![text("orphaned")]);
+        both.ask("its group", 2, |_| deleting.clone());
+        fetch_stable(both, "while it is open", "orphaned");
+        end(both, "orphaned", &ids);
+        fetch_stable(both, "after it", "orphaned");
+    });
+}
+
 #[test]
 fn transactions_are_described() {
     compare(|both| {
@@ -216,6 +302,13 @@ fn transactions_are_described() {
         for version in Api::ListTransactions.served() {
             both.ask_settled("of one producer", version, |side| listing(side, None), anybody);
         }
+        let for_long = |side: &Side| {
+            with(|request: &mut ListTransactionsRequest| {
+                *request = listing(side, None);
+                request.duration_filter = 60_000;
+            })
+        };
+        both.ask_settled("that never began, by its age", 1, for_long, anybody);
         for pattern in ["", "told", "tol", "t[aeiou]+ld|other", "(?i)TO.*", "("] {
             both.ask_settled(&format!("like {pattern:?}"), 2, |side| listing(side, Some(pattern)), anybody);
         }
