@@ -157,7 +157,9 @@ impl Consumer {
     }
 
     pub fn is_gone(&self) -> bool {
-        self.is_closing && self.commits.is_empty() && self.membership.standing == Standing::Outside
+        self.is_closing
+            && self.commits.is_empty()
+            && matches!(self.membership.standing, Standing::Outside | Standing::Refused)
     }
 
     /// What is to be asked now.

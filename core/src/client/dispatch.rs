@@ -198,7 +198,9 @@ impl Question {
             Self::Heartbeat { member, .. } => heartbeat::request(head, member),
             Self::LeaveGroup { member, .. } => leave_group::request(head, member),
             Self::OffsetCommit { member, offsets, .. } => offset_commit::request(head, member, offsets),
-            Self::OffsetFetch { member, partitions, .. } => offset_fetch::request(head, member, partitions),
+            Self::OffsetFetch { member, partitions, is_stable, .. } => {
+                offset_fetch::request(head, member, partitions, *is_stable)
+            }
             Self::Produce(_)
             | Self::Flush
             | Self::Pipeline

@@ -6,6 +6,7 @@ use kafka_wire_core::{ApiVersion, EncodeError, KafkaDecode, KafkaEncode, StrByte
 use super::ClientError;
 use crate::{
     effect::Frame,
+    record,
     wire::{Api, RequestHead, limits, message},
 };
 
@@ -63,10 +64,11 @@ impl Answer {
         }
     }
 
-    /// `decode`, with no array longer than that.
+    /// `decode`, with no array longer than that, and than the batches that would fit: each may be a transaction that was aborted.
     pub fn decode_within<M: KafkaDecode>(&self, elements_max: usize) -> Result<M, ClientError> {
         let mut limits = limits::decode_limits(self.body.len());
-        limits.max_array_elements = limits.max_array_elements.min(elements_max);
+        let batches_max = self.body.len() / record::HEADER_BYTES;
+        limits.max_array_elements = limits.max_array_elements.min(elements_max.saturating_add(batches_max));
         M::decode_from_bytes(self.body.clone(), ApiVersion::new(self.version), limits).map_err(|_| self.bad())
     }
 

@@ -122,6 +122,7 @@ impl Producer {
             .collect();
         let bytes = records.iter().map(|(_, record)| record.size_max()).sum::<u64>();
         if self.arrivals.bytes() > 0 && self.arrivals.bytes() + bytes > options.producer.buffer_bytes {
+            self.transactions.on_refused(&ClientError::Full);
             return turn.answer(call, Err(ClientError::Full));
         }
         self.unanswered.insert(call, records.len() as u32);
@@ -137,7 +138,7 @@ impl Producer {
                 self.arrivals.push(topic, ticket, settings, record, turn.now.monotonic);
                 continue;
             };
-            self.unanswered.on_outcome(turn, ticket, Err(refused));
+            self.refuse_record(turn, ticket, refused);
         }
     }
 
@@ -223,7 +224,7 @@ impl Producer {
                 Err(Held::Misdirected) => {
                     self.arrivals.on_gone(&arrival);
                     let why = ClientError::Invalid("the partitioner chose a partition that the topic does not have");
-                    self.unanswered.on_outcome(turn, arrival.ticket, Err(why));
+                    self.refuse_record(turn, arrival.ticket, why);
                 }
             }
         }
@@ -237,7 +238,7 @@ impl Producer {
         }
         for arrival in self.arrivals.queues.remove(of).into_iter().flat_map(|queue| queue.records) {
             self.arrivals.on_gone(&arrival);
-            self.unanswered.on_outcome(turn, arrival.ticket, Err(error.into()));
+            self.refuse_record(turn, arrival.ticket, error.into());
         }
     }
 }

@@ -124,6 +124,8 @@ pub enum Question {
         coordinator: BrokerId,
         member: GroupMember,
         partitions: Vec<(String, PartitionIndex)>,
+        /// UNSTABLE_OFFSET_COMMIT while an open transaction may change one, which who reads from there has to wait for (KIP-447).
+        is_stable: bool,
     },
     /// The producer takes its `transactional.id`: whoever had it can do no more, and what he left open is aborted.
     InitTransactions,

@@ -42,7 +42,7 @@ impl Cluster {
         let question = Question::DescribeGroup { coordinator, group: id.clone(), kind };
         let Ok(Reply::DescribeGroup(group)) = self.ask(question, None).await else { return None };
         let member = GroupMember { group: id.clone(), epoch: -1, ..GroupMember::default() };
-        let question = Question::OffsetFetch { coordinator, member, partitions: partitions.to_vec() };
+        let question = Question::OffsetFetch { coordinator, member, partitions: partitions.to_vec(), is_stable: false };
         let Ok(Reply::OffsetFetch(offsets)) = self.ask(question, None).await else { return None };
         Some(GroupView { id, coordinator, group, offsets })
     }

@@ -2,7 +2,7 @@
 
 use std::collections::VecDeque;
 
-use super::{Answered, Consumer, ConsumerError, errand::Errand, membership::Standing};
+use super::{Answered, Consumer, ConsumerError, errand::Errand, membership::Standing, rebalance::Rebalance};
 use crate::{
     client::{CallId, ClientError, Question, question::PartitionOffset},
     error::ErrorCode,
@@ -97,7 +97,9 @@ impl Consumer {
 
     pub(super) fn next_commit(&mut self, now: Instant) -> Option<Question> {
         let is_member = self.membership.standing == Standing::Member && self.membership.epoch > 0;
-        let is_due = self.options.config.is_auto_commit && self.commits.due_at <= now && !self.is_closing;
+        // The last commit before partitions are given up has its time, which no later one may renew.
+        let is_last_made = self.is_closing || self.rebalance == Rebalance::Committing;
+        let is_due = self.options.config.is_auto_commit && self.commits.due_at <= now && !is_last_made;
         if is_due && (is_member || !self.subscription.is_shared()) {
             // As Java's consumer: a coordinator that lost what it had said, with a disk or a machine, hears it again.
             self.commit_all(now);
@@ -125,7 +127,10 @@ impl Consumer {
         if is_stale || matches!(why.code(), Some(ErrorCode::IllegalGeneration | ErrorCode::UnknownMemberId)) {
             self.membership.beat_at = now;
         }
-        match is_stale || self.is_of_coordinator(&why) {
+        // The offsets of the topics that are there are kept. Only who has asked may want to wait for one that is not.
+        let is_own = failed.as_ref().is_some_and(|commit| commit.call.is_none());
+        let is_pointless = is_own && why.code() == Some(ErrorCode::UnknownTopicOrPartition);
+        match is_stale || !is_pointless && self.is_of_coordinator(&why) {
             true => failed.into_iter().for_each(|commit| self.commits.queue.push_front(commit)),
             false => self.answer_commit(failed, Err(why)),
         }

@@ -174,7 +174,15 @@ impl Consumer {
     /// Whether asking again, or asking another broker, may help. What is known of the coordinator is forgotten then.
     pub(super) fn is_of_coordinator(&mut self, why: &ClientError) -> bool {
         let is_passing = why.is_retriable() || matches!(why, ClientError::Cancelled);
-        if is_passing && why.code() != Some(ErrorCode::CoordinatorLoadInProgress) {
+        let is_right_one = matches!(
+            why.code(),
+            Some(
+                ErrorCode::CoordinatorLoadInProgress
+                    | ErrorCode::UnstableOffsetCommit
+                    | ErrorCode::UnknownTopicOrPartition
+            )
+        );
+        if is_passing && !is_right_one {
             self.membership.coordinator = None;
         }
         is_passing

@@ -34,7 +34,7 @@ impl Consumer {
         {
             self.looked_up = unknown.iter().map(|(_, lease, _)| *lease).collect();
             let partitions = unknown.into_iter().map(|(of, ..)| (of.topic.to_string(), of.partition)).collect();
-            let question = Question::OffsetFetch { coordinator, member: self.as_reader(), partitions };
+            let question = Question::OffsetFetch { coordinator, member: self.as_reader(), partitions, is_stable: true };
             self.ask(now.monotonic, questions, Errand::Committed, question);
         }
         for (of, lease, place) in elsewhere {
@@ -86,6 +86,8 @@ impl Consumer {
                 Some(found) => Place::At(Position { offset: found.offset, epoch: found.leader_epoch }),
                 None => Place::Reset(reset),
             };
+            // Who committed it may have read it of another leader.
+            partition.leader_epoch = -1;
         }
     }
 

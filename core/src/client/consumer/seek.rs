@@ -25,7 +25,12 @@ impl Consumer {
             SeekTo::Beginning => Place::Reset(OffsetReset::Earliest),
             SeekTo::End => Place::Reset(OffsetReset::Latest),
         };
-        self.assigned(of).map(|partition| partition.move_to(place))
+        // What is being asked of it was asked of another place.
+        let lease = self.next_lease();
+        let partition = self.assigned(of)?;
+        partition.lease = lease;
+        partition.move_to(place);
+        Ok(())
     }
 
     /// Nothing of it is given out until it is resumed.

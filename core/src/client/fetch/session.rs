@@ -20,7 +20,7 @@ use crate::{
     sorted::SortedMap,
 };
 
-/// Partitions and transactions of an answer beyond those of the session: a broker that sends no more than empty ones would
+/// Partitions of an answer beyond those of the session: a broker that sends no more than empty ones would
 /// cost many times its bytes.
 const ELEMENTS_SPARE: usize = 4096;
 

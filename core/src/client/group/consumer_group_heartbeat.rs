@@ -19,6 +19,9 @@ use crate::{
     sorted::SortedMap,
 };
 
+/// The first version with regular expressions.
+const REGEX_FROM: i16 = 1;
+
 pub(in crate::client) fn request(head: Head<'_>, beat: &MemberBeat) -> Result<Frame, ClientError> {
     let mut request = ConsumerGroupHeartbeatRequest::default();
     request.group_id = StrBytes::from(beat.member.group.as_str());
@@ -26,7 +29,9 @@ pub(in crate::client) fn request(head: Head<'_>, beat: &MemberBeat) -> Result<Fr
     request.member_epoch = beat.member.epoch;
     request.instance_id = beat.member.instance.as_deref().map(StrBytes::from);
     request.server_assignor = beat.assignor.as_deref().map(StrBytes::from);
-    request.subscribed_topic_regex = beat.regex.as_deref().map(StrBytes::from);
+    // To say none would mean the one that it had before.
+    let regex = beat.regex.as_deref().or((head.version >= REGEX_FROM).then_some(""));
+    request.subscribed_topic_regex = regex.map(StrBytes::from);
     request.rebalance_timeout_ms = super::millis(beat.rebalance_timeout);
     request.subscribed_topic_names = Some(beat.topics.iter().map(|name| StrBytes::from(name.as_str())).collect());
     let mut owned: SortedMap<TopicId, Vec<PartitionIndex>> = SortedMap::new();

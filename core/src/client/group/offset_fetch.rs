@@ -17,7 +17,8 @@ use crate::{
     ids::{LeaderEpoch, Offset, PartitionIndex},
 };
 
-/// The first versions with several groups, and with members.
+/// The first versions with stable offsets, with several groups, and with members.
+const STABLE_FROM: i16 = 7;
 const GROUPS_FROM: i16 = 8;
 const MEMBERS_FROM: i16 = 9;
 
@@ -25,8 +26,10 @@ pub(in crate::client) fn request(
     head: Head<'_>,
     member: &GroupMember,
     partitions: &[(String, PartitionIndex)],
+    is_stable: bool,
 ) -> Result<Frame, ClientError> {
     let mut request = OffsetFetchRequest::default();
+    request.require_stable = is_stable && head.version >= STABLE_FROM;
     let asked = by_topic(partitions.iter().cloned());
     if head.version < GROUPS_FROM {
         request.group_id = StrBytes::from(member.group.as_str());

@@ -8,6 +8,7 @@ use super::{
     pipeline::EndedBatch,
     record::RecordMetadata,
     sender::SentBatch,
+    unanswered::Ticket,
 };
 use crate::{
     client::{CallId, ClientError, turn::Turn},
@@ -88,6 +89,12 @@ impl Producer {
         }
     }
 
+    /// It never got into a batch, and its transaction is not whole without it.
+    pub(super) fn refuse_record(&mut self, turn: &mut Turn<'_>, ticket: Ticket, why: ClientError) {
+        self.transactions.on_refused(&why);
+        self.unanswered.on_outcome(turn, ticket, Err(why));
+    }
+
     /// Gives up what had its time.
     pub fn expire(&mut self, turn: &mut Turn<'_>, trouble: Option<&ClientError>) {
         let now = turn.now.monotonic;
@@ -105,7 +112,7 @@ impl Producer {
             self.refuse(turn, of, &Refusal::of(timed_out(problem.as_ref())));
         }
         for (arrival, problem) in self.arrivals.take(&|arrival| arrival.since + config.block_max <= now) {
-            self.unanswered.on_outcome(turn, arrival.ticket, Err(timed_out(problem.as_ref())));
+            self.refuse_record(turn, arrival.ticket, timed_out(problem.as_ref()));
         }
     }
 
@@ -119,6 +126,7 @@ impl Producer {
         if !self.unanswered.remove(call) {
             return self.cancel_step(call);
         }
+        self.transactions.on_refused(&ClientError::Cancelled);
         self.arrivals.take(&|arrival| arrival.ticket.call == call);
         for batch in self.accumulator.batches_mut() {
             for ticket in &mut batch.tickets {
@@ -136,7 +144,7 @@ impl Producer {
             self.refuse(turn, (&of.0, of.1, of.2), &Refusal::of(why.clone()));
         }
         for (arrival, _) in self.arrivals.take(&|_| true) {
-            self.unanswered.on_outcome(turn, arrival.ticket, Err(why.clone()));
+            self.refuse_record(turn, arrival.ticket, why.clone());
         }
     }
 

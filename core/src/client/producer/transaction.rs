@@ -117,6 +117,10 @@ impl Transactions {
     fn refusal(&self) -> Option<ClientError> {
         match (&self.stage, &self.steps.front()?.step) {
             (Stage::Broken(why), Step::Offsets { .. } | Step::End { is_committed: true }) => Some(why.clone()),
+            // It broke while the commit waited, and was aborted before the commit's turn came.
+            (Stage::Ending { is_committed: false }, Step::End { is_committed: true }) => {
+                Some(ClientError::Invalid("the transaction is being aborted"))
+            }
             _ => None,
         }
     }
@@ -183,6 +187,15 @@ impl Producer {
         metadata: &mut Metadata,
         addresses: &[Address],
     ) {
+        // A step that ends without being asked makes way for the next one at once.
+        let mut waiting = usize::MAX;
+        while self.transactions.steps.len() < waiting {
+            waiting = self.transactions.steps.len();
+            self.drive_step(turn, links, metadata, addresses);
+        }
+    }
+
+    fn drive_step(&mut self, turn: &mut Turn<'_>, links: &mut Links, metadata: &mut Metadata, addresses: &[Address]) {
         let Some(Asked { call, step, .. }) = self.transactions.steps.front().cloned() else { return };
         if self.transactions.is_asking || self.unanswered.has_before(call) {
             return;
@@ -224,7 +237,11 @@ impl Producer {
             _ => step.request(head, &id, identity, timeout),
         });
         match sent {
-            Ok(()) => self.transactions.is_asking = true,
+            Ok(()) => {
+                self.transactions.is_asking = true;
+                // Whatever is heard of them, they may be in the transaction, and would be in the next one if it did not end.
+                self.transactions.has_sent |= api == Api::TxnOffsetCommit;
+            }
             Err(why) => self.finish_step(turn, Err(why)),
         }
     }
@@ -260,10 +277,21 @@ impl Producer {
     }
 
     pub fn on_transaction_lost(&mut self, turn: &mut Turn<'_>, why: ClientError) {
-        self.transactions.is_asking = false;
+        (self.transactions.is_asking, self.transactions.coordinator) = (false, None);
         match why.is_retriable() {
             true => self.rest_step(turn),
             false => self.finish_step(turn, Err(why)),
+        }
+    }
+
+    /// Nobody answers there: another broker coordinates soon what it did.
+    pub fn on_unreachable(&mut self, turn: &mut Turn<'_>, is_there: impl Fn(BrokerId) -> bool) {
+        self.transactions.coordinator.take_if(|coordinator| is_there(*coordinator));
+        if let Some(Asked { step: Step::Offsets { coordinator, .. }, .. }) = self.transactions.steps.front()
+            && is_there(*coordinator)
+            && !self.transactions.is_asking
+        {
+            self.finish_step(turn, Err(ErrorCode::CoordinatorNotAvailable.into()));
         }
     }
 
@@ -301,10 +329,8 @@ impl Producer {
     fn finish_step(&mut self, turn: &mut Turn<'_>, result: Result<(), ClientError>) {
         let Some(Asked { call, step, .. }) = self.transactions.steps.pop_front() else { return };
         (self.transactions.failures, self.has_moved) = (0, true);
-        match (&step, &result) {
-            (Step::Init | Step::End { .. }, Ok(())) => self.transactions.stage = Stage::Ready,
-            (Step::Offsets { .. }, Ok(())) => self.transactions.has_sent = true,
-            _ => {}
+        if let (Step::Init | Step::End { .. }, Ok(())) = (step, &result) {
+            self.transactions.stage = Stage::Ready;
         }
         turn.answer(call, result.map(|()| Reply::Transaction));
     }

@@ -1,5 +1,7 @@
 //! That what is sent between a beginning and an end counts as a whole, or not at all.
 
+use kafka_wire::EndTxnRequest;
+
 use super::{questions::*, stage::*};
 use crate::{
     client::{
@@ -38,6 +40,11 @@ fn offsets() -> Question {
     let offset = PartitionOffset { topic, partition: 1, offset: 5, leader_epoch: None, metadata };
     let member = GroupMember { group: "g".to_owned(), ..GroupMember::default() };
     Question::SendOffsetsToTransaction { coordinator: BrokerId(1), member, offsets: vec![offset] }
+}
+
+/// Of each EndTxn that was heard, whether it commits.
+fn ends(stage: &Stage) -> Vec<bool> {
+    stage.script.heard_of(Api::EndTxn).iter().map(|heard| heard.decode::<EndTxnRequest>().committed).collect()
 }
 
 fn invalid(result: Result<Reply, ClientError>) {
@@ -124,6 +131,49 @@ fn offsets_of_which_nobody_knows_are_not_committed() {
     stage.input(Input::Call(ClientCall::Cancel { call: sent }));
     assert_eq!(stage.answer_to(COMMIT), Err(ClientError::Cancelled));
     assert_eq!(stage.answer_to(ABORT), Ok(Reply::Transaction));
+    assert_eq!(ends(&stage), [false], "or the next transaction would commit them");
+}
+
+#[test]
+fn an_abort_does_not_let_the_commit_go_that_waited_before_it() {
+    let mut stage = begun();
+    stage.script.next(Api::Produce, Reaction::Close);
+    stage.ask(Question::Produce(records(&["a"])));
+    let dropped = stage.ask(Question::Produce(records(&["b"])));
+    let commit = stage.ask(COMMIT);
+    stage.input(Input::Call(ClientCall::Cancel { call: dropped }));
+    assert_eq!(stage.answer_to(ABORT), Ok(Reply::Transaction));
+    invalid(stage.until_answered(commit));
+    assert_eq!(ends(&stage), [false]);
+}
+
+#[test]
+fn a_record_that_never_got_into_a_batch_is_missed_too() {
+    let mut stage = begun();
+    stage.answer_to(Question::Produce(records(&["a"]))).unwrap();
+    let refused = first(stage.answer_to(Question::Produce(records(&[&"b".repeat(2 << 20)])))).unwrap_err();
+    assert_eq!(stage.answer_to(COMMIT), Err(refused));
+    assert_eq!(stage.answer_to(ABORT), Ok(Reply::Transaction));
+    assert_eq!(ends(&stage), [false]);
+}
+
+#[test]
+fn a_coordinator_that_is_gone_is_looked_for_again() {
+    let mut stage = begun();
+    stage.answer_to(Question::Produce(records(&["a"]))).unwrap();
+    stage.script.next(Api::EndTxn, Reaction::Close);
+    assert_eq!(stage.answer_to(COMMIT), Ok(Reply::Transaction));
+    assert_eq!(stage.script.heard_of(Api::FindCoordinator).len(), 2);
+    stage.answer_to(Question::BeginTransaction).unwrap();
+    stage.down.push(address(1));
+    for connection in std::mem::take(&mut stage.open) {
+        stage.input(Input::Closed { connection });
+    }
+    assert_eq!(stage.answer_to(offsets()), Err(ErrorCode::CoordinatorNotAvailable.into()), "for its caller to find");
+    stage.down.clear();
+    stage.answer_to(Question::Produce(records(&["b"]))).unwrap();
+    assert_eq!(stage.answer_to(COMMIT), Ok(Reply::Transaction));
+    assert_eq!(stage.script.heard_of(Api::FindCoordinator).len(), 3);
 }
 
 #[test]

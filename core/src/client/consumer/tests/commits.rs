@@ -68,3 +68,22 @@ fn what_is_looked_for_moves_nothing() {
     assert_eq!((found, none.len()), (vec![0, 2], 0));
     assert_eq!(stage.values(), ["a", "b"]);
 }
+
+#[test]
+fn a_commit_that_is_not_taken_does_not_keep_partitions_for_ever() {
+    for (error, seconds) in [(ErrorCode::UnknownTopicOrPartition, 0), (ErrorCode::CoordinatorLoadInProgress, 60)] {
+        let mut stage = Stage::member(&[], &[0]);
+        assert_eq!(stage.values(), [""; 0]);
+        stage.refusals = vec![(Errand::Commit, error); 200];
+        (stage.assigned, stage.member_epoch) = (Vec::new(), 2);
+        stage.wait(INTERVAL);
+        for _ in 0..=seconds {
+            assert_eq!(stage.values(), [""; 0], "{error:?}");
+            stage.wait(Duration::from_secs(1));
+            if stage.consumer.commits.is_empty() {
+                break;
+            }
+        }
+        assert_eq!(stage.poll(), Ok(Polled::Revoked(vec![of(0)])), "{error:?}");
+    }
+}

@@ -109,3 +109,12 @@ fn nothing_is_shared_without_a_group() {
     let refused = stage.consumer.subscribe(stage.now.monotonic, Subscription::Topics(vec!["t".into()]));
     assert_eq!(refused.unwrap_err().exception(), "InvalidGroupIdException");
 }
+
+#[test]
+fn who_was_refused_has_nothing_to_wait_for_when_it_closes() {
+    let mut stage = Stage::member(&[], &[0]);
+    stage.refusals.push((Errand::Heartbeat, ErrorCode::UnsupportedAssignor));
+    stage.wait(5 * SECOND);
+    stage.consumer.close(stage.now.monotonic);
+    assert!(stage.consumer.is_gone());
+}

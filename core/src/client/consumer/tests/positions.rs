@@ -147,3 +147,48 @@ fn a_nearer_replica_is_read_for_as_long_as_it_can_be() {
     stage.wait(Duration::from_secs(301));
     assert!(from(&mut stage).contains(&Errand::Fetch(BROKER)));
 }
+
+#[test]
+fn what_was_asked_before_a_seek_is_no_answer_to_it() {
+    let mut stage = Stage::new(&[]);
+    stage.append(0, &["a", "b"]);
+    stage.consumer.assign(stage.now.monotonic, vec![of(0)]);
+    let for_the_end = stage.consumer.next(stage.now);
+    assert!(for_the_end.iter().any(|(errand, _)| matches!(errand, Errand::Start(_))));
+    stage.consumer.seek(&of(0), SeekTo::Beginning).unwrap();
+    for_the_end.into_iter().for_each(|(errand, question)| stage.answer(errand, question));
+    stage.run();
+    assert_eq!(stage.values(), ["a", "b"]);
+}
+
+/// A member of `g` that is about to be given partition 0, of which `committed` was committed.
+fn successor(stage: &mut Stage, committed: Position) {
+    stage.committed.insert(0, PartitionOffset::of(&of(0), committed));
+    (stage.assigned, stage.member_epoch) = (vec![0], 2);
+    stage.wait(Duration::from_secs(5));
+    assert_eq!(stage.poll(), Ok(Polled::Assigned(vec![of(0)])));
+}
+
+#[test]
+fn a_committed_offset_is_doubted_as_one_that_was_read() {
+    let mut stage = Stage::member(&[], &[]);
+    stage.append(0, &["a"]);
+    stage.leader_epoch = 4;
+    stage.append(0, &["B", "C", "D"]);
+    stage.epoch_end = Some((3, 1));
+    successor(&mut stage, Position { offset: 3, epoch: Some(3) });
+    assert_eq!(stage.values(), ["B", "C", "D"]);
+}
+
+/// T6.
+#[test]
+fn it_waits_for_an_offset_that_a_transaction_is_about_to_commit() {
+    let mut stage = Stage::member(&[], &[]);
+    stage.append(0, &["a", "b"]);
+    stage.refusals.push((Errand::Committed, ErrorCode::UnstableOffsetCommit));
+    successor(&mut stage, Position::at(0));
+    assert!(stage.asked.iter().any(|(_, question)| matches!(question, Question::OffsetFetch { is_stable: true, .. })));
+    stage.committed.insert(0, PartitionOffset::of(&of(0), Position::at(1)));
+    stage.wait(Duration::from_secs(1));
+    assert_eq!(stage.values(), ["b"]);
+}

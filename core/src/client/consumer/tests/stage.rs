@@ -158,7 +158,7 @@ impl Stage {
         }
     }
 
-    fn answer(&mut self, errand: Errand, question: Question) {
+    pub fn answer(&mut self, errand: Errand, question: Question) {
         if let Some(index) = self.refusals.iter().position(|(refused, _)| *refused == errand) {
             let (_, error) = self.refusals.remove(index);
             return self.consumer.on_reply(self.now.monotonic, errand, Err(error.into()));
