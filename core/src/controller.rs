@@ -32,6 +32,8 @@ mod rules;
 mod tests;
 mod topics;
 
+use std::time::Duration;
+
 pub use self::{
     acls::{AccessControlFilter, AccessControlRule},
     brokers::BrokerRegistrationRequest,
@@ -86,7 +88,7 @@ impl<A> Controller<A> {
     pub fn new(options: ControllerOptions, image: Image, end: Offset) -> Self {
         Self {
             decider: Decider::new(image, end),
-            heartbeats: Heartbeats::new(options.session_timeout),
+            heartbeats: Heartbeats::new(Duration::from_millis(options.config.broker_session_timeout.into())),
             rounds: Rounds::default(),
             rules: Rules::new(options),
         }

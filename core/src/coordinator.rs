@@ -65,6 +65,7 @@ pub enum Due {
 pub struct GroupOptions {
     pub session_timeout_min: Duration,
     pub session_timeout_max: Duration,
+    pub consumer_session_timeout: Duration,
     pub initial_rebalance_delay: Duration,
     pub members_max: u32,
     pub metadata_bytes_max: u32,
@@ -78,6 +79,7 @@ impl GroupOptions {
         Self {
             session_timeout_min: millis(config.group_session_timeout_min),
             session_timeout_max: millis(config.group_session_timeout_max),
+            consumer_session_timeout: millis(config.consumer_session_timeout),
             initial_rebalance_delay: millis(config.group_initial_rebalance_delay),
             members_max: config.group_members_max,
             metadata_bytes_max: config.offset_metadata_bytes_max,
@@ -131,7 +133,9 @@ impl Coordinator {
             classics.entry(Arc::clone(id)).or_insert_with(|| Classic::new(now));
         }
         let consumers = recorded.consumers().iter();
-        let sessions = consumers.map(|(id, group)| (Arc::clone(id), Sessions::load(now.monotonic, group)));
+        let sessions = consumers.map(|(id, group)| {
+            (Arc::clone(id), Sessions::load(now.monotonic, options.consumer_session_timeout, group))
+        });
         let sessions: SortedMap<GroupId, Sessions> = sessions.collect();
         let ids: Vec<GroupId> = classics.keys().chain(sessions.keys()).cloned().collect();
         (coordinator.classics, coordinator.sessions) = (classics, sessions);

@@ -10,6 +10,7 @@ mod neighbours;
 mod node;
 mod port;
 mod process;
+mod properties;
 mod read_buffer;
 mod running;
 mod serve;
@@ -44,6 +45,7 @@ pub use cluster::{Cluster, ClusterOptions, OnTold, Told};
 pub use command::{Command, NoCommand, Verb};
 pub use neighbours::Neighbours;
 pub use process::{BrokerArguments, Said, config};
+pub use properties::{broker_config, is_inert};
 pub use serve::{Door, Listeners, Served};
 pub use transport::HostTransport;
 
@@ -152,7 +154,7 @@ impl Host {
         M: Machine<Call = NodeCall, Answer = NodeAnswer> + 'static,
     {
         // What can be refused is, before the port is.
-        check_configs(&options.configs)?;
+        broker_config(&options.configs).map_err(CannotStart::Config)?;
         let listeners = listen(options.port)?.into();
         let (ready, is_ready) = mpsc::channel();
         let on_ready = Box::new(move |result| _ = ready.send(result));
@@ -190,7 +192,7 @@ impl Host {
     where
         M: Machine<Call = NodeCall, Answer = NodeAnswer> + 'static,
     {
-        let config = check_configs(&options.configs)?;
+        let config = broker_config(&options.configs).map_err(CannotStart::Config)?;
         let mut dir = DirOptions::default();
         let path = match &options.storage {
             StorageOption::Files(path) => Some(std::path::absolute(path).map_err(CannotStart::Platform)?),
@@ -289,14 +291,6 @@ fn attend(
         }
         NodeAnswer::Stopped => ControlFlow::Break(()),
     }
-}
-
-fn check_configs(configs: &[(String, String)]) -> Result<BrokerConfig, CannotStart> {
-    let mut config = BrokerConfig::default();
-    for (name, value) in configs {
-        config.set(name, value).map_err(CannotStart::Config)?;
-    }
-    Ok(config)
 }
 
 fn address_of(address: SocketAddr) -> Address {

@@ -17,10 +17,9 @@ use crate::{
     time::{Instant, sooner},
 };
 
-/// `broker.heartbeat.interval.ms` and its neighbours, with Kafka's defaults.
+/// With Kafka's defaults.
 #[derive(Clone, Copy, Debug)]
 pub struct RegistrationOptions {
-    pub heartbeat_interval: Duration,
     /// How long a heartbeat or a registration may take before it is said again.
     pub request_timeout: Duration,
     /// Between two tries that failed.
@@ -29,11 +28,7 @@ pub struct RegistrationOptions {
 
 impl Default for RegistrationOptions {
     fn default() -> Self {
-        Self {
-            heartbeat_interval: Duration::from_millis(2_000),
-            request_timeout: Duration::from_millis(4_500),
-            retry: Duration::from_millis(100),
-        }
+        Self { request_timeout: Duration::from_millis(4_500), retry: Duration::from_millis(100) }
     }
 }
 
@@ -82,6 +77,8 @@ pub struct HeartbeatTold {
 #[derive(Clone, Debug)]
 pub struct Registration {
     options: RegistrationOptions,
+    /// `broker.heartbeat.interval.ms`.
+    heartbeat_interval: Duration,
     life: Life,
     incarnation: IncarnationId,
     /// -1: none.
@@ -93,9 +90,17 @@ pub struct Registration {
 
 impl Registration {
     /// Registers at once.
-    pub fn new(options: RegistrationOptions, rng: &mut Rng, now: Instant) -> Self {
+    pub fn new(options: RegistrationOptions, heartbeat_interval: Duration, rng: &mut Rng, now: Instant) -> Self {
         let incarnation = IncarnationId(rng.uuid());
-        Self { options, life: Life::Unregistered, incarnation, broker_epoch: -1, next_at: now, is_waiting: false }
+        Self {
+            options,
+            heartbeat_interval,
+            life: Life::Unregistered,
+            incarnation,
+            broker_epoch: -1,
+            next_at: now,
+            is_waiting: false,
+        }
     }
 
     pub fn life(&self) -> Life {
@@ -231,9 +236,9 @@ impl Registration {
 
     fn pause(&self) -> Duration {
         match self.life {
-            Life::Running => self.options.heartbeat_interval,
+            Life::Running => self.heartbeat_interval,
             // Whoever waits for something asks more often, though not at once.
-            _ => self.options.heartbeat_interval.min(self.options.retry),
+            _ => self.heartbeat_interval.min(self.options.retry),
         }
     }
 

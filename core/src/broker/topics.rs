@@ -224,7 +224,7 @@ impl Topics {
     }
 
     pub fn on_tick(&mut self, turn: &mut Turn<'_>) {
-        let moved = self.partitions.on_tick(turn, &mut self.dir);
+        let moved = self.partitions.on_tick(turn, &mut self.dir, &self.catalog.config);
         self.touched.extend(moved);
     }
 

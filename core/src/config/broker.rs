@@ -43,6 +43,8 @@ configs! { BrokerConfig;
     retention_bytes: Limit = "log.retention.bytes", true, "-1";
     /// Of topics that do not set `retention.ms`. In Kafka `log.retention.minutes` and `.hours` stand behind it.
     retention: Limit = "log.retention.ms", true, "604800000";
+    /// How often logs are looked through for segments that are kept no longer.
+    retention_check: Duration = "log.retention.check.interval.ms", false, "300000", positive;
     /// Of topics that do not set `segment.bytes`.
     segment_bytes: u32 = "log.segment.bytes", true, "1073741824", positive;
     /// Of topics that do not set `segment.ms`. In Kafka `log.roll.hours` stands behind it.
@@ -63,6 +65,10 @@ configs! { BrokerConfig;
     leader_throttled_rate: u64 = "leader.replication.throttled.rate", true, "9223372036854775807";
     /// And from their leaders (`follower.replication.throttled.replicas`).
     follower_throttled_rate: u64 = "follower.replication.throttled.rate", true, "9223372036854775807";
+    /// In milliseconds: a broker that the controller does not hear of for so long is fenced, and leads nothing.
+    broker_session_timeout: u32 = "broker.session.timeout.ms", false, "9000", positive;
+    /// In milliseconds: how often a broker tells the controller that it is there.
+    broker_heartbeat_interval: u32 = "broker.heartbeat.interval.ms", false, "2000", positive;
     /// Where this broker stands: replicas are spread over racks, and consumers may read from their own.
     rack: String = "broker.rack", false, "";
     /// Whom of the replicas a leader sends a consumer to that says where it stands (`client.rack`).
@@ -95,6 +101,10 @@ configs! { BrokerConfig;
     group_session_timeout_max: u32 = "group.max.session.timeout.ms", false, "1800000";
     /// How long the first member of an empty group waits for others.
     group_initial_rebalance_delay: u32 = "group.initial.rebalance.delay.ms", false, "3000";
+    /// A member of the consumer protocol that is silent for so long is one no more.
+    consumer_session_timeout: u32 = "group.consumer.session.timeout.ms", false, "45000", positive;
+    /// How often such a member is to be heard of, which is when it learns what it is to read.
+    consumer_heartbeat_interval: u32 = "group.consumer.heartbeat.interval.ms", false, "5000", positive;
     /// Members of one group.
     group_members_max: u32 = "group.max.size", false, "2147483647", positive;
     /// Partitions of `__transaction_state`: as many coordinators share the transactional ids.

@@ -20,8 +20,6 @@ pub struct ControllerOptions {
     /// What the node was started with, before anything was set while the cluster ran.
     pub config: BrokerConfig,
     pub limits: CatalogLimits,
-    /// `broker.session.timeout.ms`: a broker that is silent for so long is fenced.
-    pub session_timeout: Duration,
     /// No two processes ever have one id, which the host sees to: whoever registers takes the place of the one before at
     /// once. Kafka waits until that one's session is over.
     pub ids_are_locked: bool,
@@ -41,7 +39,6 @@ impl ControllerOptions {
             node,
             config: BrokerConfig::default(),
             limits: CatalogLimits::default(),
-            session_timeout: Duration::from_secs(9),
             ids_are_locked: false,
             no_op_interval: Duration::from_millis(500),
             balance_interval: Some(Duration::from_secs(300)),

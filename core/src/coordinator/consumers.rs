@@ -7,7 +7,7 @@ use super::{
     group::{
         assign::ASSIGNORS,
         classic::Leaving,
-        consumer::{AWAY, Beaten, Beating, ConsumerGroup, LEAVING, TopicView, heartbeat, leave, remove},
+        consumer::{AWAY, Beaten, Beating, ConsumerGroup, LEAVING, Sessions, TopicView, heartbeat, leave, remove},
     },
     offsets::{CommittedOffset, Committing},
 };
@@ -48,7 +48,8 @@ impl Coordinator {
         // Who sees the group in the records that are about to be appended has it as its members are told.
         let mut after = group.clone();
         decided.iter().for_each(|record| after.apply(record));
-        let sessions = self.sessions.entry(Arc::clone(id)).or_default();
+        let timeout = self.options.consumer_session_timeout;
+        let sessions = self.sessions.entry(Arc::clone(id)).or_insert_with(|| Sessions::new(timeout));
         sessions.topics_version = version;
         if let Some(member) = after.members.get(&beating.member) {
             sessions.see(now.monotonic, &beating.member, member);

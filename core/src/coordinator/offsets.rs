@@ -88,9 +88,12 @@ impl Coordinator {
                 results.push(Err(ErrorCode::OffsetMetadataTooLarge));
                 continue;
             }
-            let CommittedOffset { topic, partition, offset, leader_epoch, metadata, .. } = committed;
+            let CommittedOffset { topic, topic_id, partition, offset, leader_epoch, metadata } = committed;
             let (commit_timestamp, expire_timestamp) = (now.wall, expire);
-            let value = OffsetCommitValue { offset, leader_epoch, metadata, commit_timestamp, expire_timestamp };
+            // The version of the record that has a time to expire has no id.
+            let topic_id = if expire.is_some() { TopicId::ZERO } else { topic_id };
+            let value =
+                OffsetCommitValue { offset, leader_epoch, metadata, commit_timestamp, expire_timestamp, topic_id };
             let group = Arc::clone(id);
             let record = OffsetsRecord::OffsetCommit { group, topic, partition, value: Some(value) };
             records.push(match producer {

@@ -60,8 +60,6 @@ pub struct ClusterOptions {
     pub is_broker: bool,
     pub quorum: QuorumOptions,
     pub registration: RegistrationOptions,
-    /// `broker.session.timeout.ms`.
-    pub session_timeout: Duration,
     /// No two processes ever have one id (`ControllerOptions::ids_are_locked`).
     pub ids_are_locked: bool,
     /// `metadata.max.idle.interval.ms`.
@@ -82,7 +80,6 @@ impl ClusterOptions {
             is_broker: true,
             quorum: QuorumOptions::default(),
             registration: RegistrationOptions::default(),
-            session_timeout: Duration::from_secs(9),
             ids_are_locked: false,
             idle_interval: Duration::from_millis(500),
             kraft_version_max: KRAFT_VERSIONS.max_supported_version,
@@ -128,14 +125,15 @@ impl Cluster {
         let member = Member { cluster_id: catalog.cluster_id.clone(), key, address: options.address.clone() };
         let controller = ControllerOptions {
             config: catalog.started_config().clone(),
-            session_timeout: options.session_timeout,
             ids_are_locked: options.ids_are_locked,
             no_op_interval: options.idle_interval,
             ..ControllerOptions::new(member.cluster_id.clone(), key.id)
         };
+        let heartbeats = Duration::from_millis(controller.config.broker_heartbeat_interval.into());
         broker.join(member.clone());
-        let registration =
-            options.is_broker.then(|| Registration::new(options.registration, turn.rng, turn.now.monotonic));
+        let registration = options
+            .is_broker
+            .then(|| Registration::new(options.registration, heartbeats, turn.rng, turn.now.monotonic));
         let mut links = Links::new(member);
         for (peer, address) in options.peers.iter().chain(options.voters.iter()) {
             links.give(*peer, address.clone());

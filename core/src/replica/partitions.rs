@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use super::{Partition, cleaner::Cleaner, replication::Replication};
 use crate::{
-    config::TopicConfig,
+    config::{BrokerConfig, TopicConfig},
     ids::{LeaderEpoch, Offset, TopicPartition},
     log::{CommitOutcome, DirState, Log, LogDir, Mark},
     sorted::SortedMap,
@@ -138,11 +138,11 @@ impl Partitions {
 
     /// Retention, checkpoints, producers that are silent for long, and a dir that may be writable again. Gives partitions
     /// whose logs begin elsewhere by that.
-    pub fn on_tick(&mut self, turn: &mut Turn<'_>, dir: &mut LogDir) -> Vec<TopicPartition> {
+    pub fn on_tick(&mut self, turn: &mut Turn<'_>, dir: &mut LogDir, config: &BrokerConfig) -> Vec<TopicPartition> {
         let (now, mut moved) = (turn.now.monotonic, Vec::new());
         dir.on_tick(turn);
         // The first tick only sets the times.
-        if is_due(&mut self.retention_at, now, dir.options().retention_check) {
+        if is_due(&mut self.retention_at, now, config.retention_check) {
             let shortened = |(id, of): (&TopicPartition, &mut Partition)| of.apply_retention(turn, dir).then_some(*id);
             moved.extend(self.partitions.iter_mut().filter_map(shortened));
         }

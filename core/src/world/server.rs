@@ -155,7 +155,10 @@ fn cluster_options(id: BrokerId, swarm: &Swarm) -> ClusterOptions {
 impl Server {
     pub(super) fn new(id: BrokerId, swarm: &Swarm, rng: &mut Rng) -> Self {
         let options = NodeOptions {
-            config: BrokerConfig { rack: swarm::rack(swarm.racks, id.0 as u32), ..swarm.config.clone() },
+            config: BrokerConfig {
+                rack: swarm::rack(swarm.racks, id.0 as u32),
+                ..swarm.cluster.configured(swarm.config.clone())
+            },
             id,
             network: swarm.network,
             stages: swarm.stages,

@@ -9,7 +9,6 @@ use super::{
 use crate::{
     broker::{
         NetworkLimits,
-        registration::RegistrationOptions,
         stages::{Span, StageTimes},
     },
     config::{
@@ -113,13 +112,13 @@ pub struct ClusterTimes {
 
 impl Default for ClusterTimes {
     fn default() -> Self {
-        let (quorum, registration) = (QuorumOptions::default(), RegistrationOptions::default());
+        let (quorum, config) = (QuorumOptions::default(), BrokerConfig::default());
         Self {
             election_timeout: quorum.election_timeout,
             fetch_timeout: quorum.fetch_timeout,
             request_timeout: quorum.request_timeout,
-            session_timeout: Duration::from_secs(9),
-            heartbeat_interval: registration.heartbeat_interval,
+            session_timeout: Duration::from_millis(config.broker_session_timeout.into()),
+            heartbeat_interval: Duration::from_millis(config.broker_heartbeat_interval.into()),
         }
     }
 }
@@ -149,9 +148,14 @@ impl ClusterTimes {
             request_timeout: self.request_timeout,
             fetch_wait,
         };
-        options.registration.heartbeat_interval = self.heartbeat_interval;
         options.registration.request_timeout = self.request_timeout;
-        options.session_timeout = self.session_timeout;
+    }
+
+    /// Those of them that are configs of a broker.
+    pub(super) fn configured(self, config: BrokerConfig) -> BrokerConfig {
+        let millis = |time: Duration| u32::try_from(time.as_millis()).unwrap_or(u32::MAX);
+        let (session, heartbeat) = (millis(self.session_timeout), millis(self.heartbeat_interval));
+        BrokerConfig { broker_session_timeout: session, broker_heartbeat_interval: heartbeat, ..config }
     }
 }
 
@@ -206,8 +210,7 @@ impl Swarm {
             config.flush_messages = 1;
         }
         shrink_config(&mut config, &mut rng);
-        let dir = shrunk_dir(&mut rng);
-        config.cleaner_backoff = dir.retention_check / 10;
+        let dir = shrunk_dir(&mut config, &mut rng);
         let slow = rng.below(3) == 0;
         let span = |min, max| Span { min, max };
         let stages = match rng.below(2) {
@@ -329,7 +332,8 @@ fn shrink_config(config: &mut BrokerConfig, rng: &mut Rng) {
 }
 
 /// And those of a log dir.
-fn shrunk_dir(rng: &mut Rng) -> DirOptions {
+/// With how often its logs are looked through.
+fn shrunk_dir(config: &mut BrokerConfig, rng: &mut Rng) -> DirOptions {
     let mut dir = DirOptions { kept_room: 4 * 1024, ..DirOptions::default() };
     if rng.below(2) == 0 {
         dir.hot_bytes_max = 2_000 + rng.below(100_000);
@@ -337,7 +341,8 @@ fn shrunk_dir(rng: &mut Rng) -> DirOptions {
     dir.checkpoint_bytes = [1 << 14, 1 << 18, 1 << 24][rng.below(3) as usize];
     dir.checkpoint = Duration::from_secs(1 + rng.below(60));
     dir.high_watermarks = dir.checkpoint / 10;
-    dir.retention_check = Duration::from_secs(1 + rng.below(30));
+    config.retention_check = Duration::from_secs(1 + rng.below(30));
+    config.cleaner_backoff = config.retention_check / 10;
     dir.load_bytes = [256, 4096, 1 << 20][rng.below(3) as usize];
     dir.retry = Duration::from_millis(100 + rng.below(5_000));
     dir

@@ -157,7 +157,6 @@ fn node_options(options: &StartOptions, id: BrokerId, of: (u16, &str)) -> Result
     let cluster = ClusterOptions {
         quorum: QUORUM,
         registration: REGISTRATION,
-        session_timeout: SESSION_TIMEOUT,
         // The cluster's lock is ours, and a seat has one broker at a time.
         ids_are_locked: true,
         idle_interval: IDLE_INTERVAL,
@@ -174,15 +173,10 @@ const QUORUM: QuorumOptions = QuorumOptions {
     request_timeout: Duration::from_millis(1_000),
     fetch_wait: Duration::from_millis(500),
 };
-/// `broker.session.timeout.ms`: after it, a broker that is silent leads nothing.
-const SESSION_TIMEOUT: Duration = Duration::from_millis(1_500);
 /// A tab that nobody works in writes next to nothing.
 const IDLE_INTERVAL: Duration = Duration::from_secs(30);
-const REGISTRATION: RegistrationOptions = RegistrationOptions {
-    heartbeat_interval: Duration::from_millis(300),
-    request_timeout: Duration::from_millis(1_000),
-    retry: Duration::from_millis(20),
-};
+const REGISTRATION: RegistrationOptions =
+    RegistrationOptions { request_timeout: Duration::from_millis(1_000), retry: Duration::from_millis(20) };
 
 /// The one that any of its brokers was made for, else a new one.
 pub async fn cluster_id(storages: &[Result<PageStorage, Refusal>]) -> String {

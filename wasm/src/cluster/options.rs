@@ -96,6 +96,9 @@ impl StartOptions {
             flush_messages: 1,
             replication_factor_default,
             min_in_sync_replicas,
+            // Messages within a page take microseconds, and whoever has killed a broker waits for the next leader.
+            broker_session_timeout: 1_500,
+            broker_heartbeat_interval: 300,
             ..BrokerConfig::default()
         };
         for (name, value) in &self.config.0 {

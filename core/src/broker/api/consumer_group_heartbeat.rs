@@ -34,7 +34,7 @@ use crate::{
     },
     coordinator::{
         Refusal,
-        group::consumer::{AWAY, Beaten, Beating, HEARTBEAT_INTERVAL, LEAVING, TopicView, by_topic},
+        group::consumer::{AWAY, Beaten, Beating, LEAVING, TopicView, by_topic},
     },
     error::ErrorCode,
     ids::*,
@@ -77,7 +77,7 @@ impl Groups {
         });
         match beaten {
             Ok(beaten) => self.after_commit(turn, ask, |error| match error {
-                None => response(&beaten),
+                None => response(&beaten, topics.catalog.config.consumer_heartbeat_interval),
                 Some(error) => {
                     let mut refused = ConsumerGroupHeartbeatResponse::default();
                     refused.error_code = error.code();
@@ -143,12 +143,12 @@ fn beating(request: &ConsumerGroupHeartbeatRequest, sender: Sender) -> Beating {
     }
 }
 
-fn response(beaten: &Beaten) -> ConsumerGroupHeartbeatResponse {
+fn response(beaten: &Beaten, interval_ms: u32) -> ConsumerGroupHeartbeatResponse {
     let mut response = ConsumerGroupHeartbeatResponse::default();
     response.member_id = Some(StrBytes::from(&*beaten.member));
     response.member_epoch = beaten.epoch;
     if beaten.epoch >= 0 {
-        response.heartbeat_interval_ms = HEARTBEAT_INTERVAL.as_millis() as i32;
+        response.heartbeat_interval_ms = interval_ms as i32;
     }
     response.assignment = beaten.assignment.as_ref().map(|assigned| {
         let mut assignment = Assignment::default();

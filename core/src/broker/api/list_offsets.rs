@@ -7,7 +7,8 @@
 //! - A search for a time that needs bytes from storage waits in `wait/list_offsets`.
 //! - There is no tiered storage: what is local begins where the log does (-4), nothing is tiered (-5) and nothing is on
 //!   its way there (-6).
-//! - A leader that does not know yet how far its replicas are has no end to tell: OFFSET_NOT_AVAILABLE (KIP-207).
+//! - A leader that does not know yet how far its replicas are has no end to tell, nor that there is no record of a time:
+//!   OFFSET_NOT_AVAILABLE (KIP-207).
 //! - A client that names the current leader epoch and is behind is FENCED_LEADER_EPOCH, ahead UNKNOWN_LEADER_EPOCH; a
 //!   partition that is named twice is INVALID_REQUEST, a special time that the version does not have UNSUPPORTED_VERSION,
 //!   an isolation level that there is not UNKNOWN_SERVER_ERROR.
@@ -156,11 +157,18 @@ impl Topics {
         found: TimestampSearch,
         is_committed: bool,
     ) -> Result<TimestampSearch, ErrorCode> {
-        let end = end(self.readable_by_id(id)?, is_committed);
-        Ok(match found {
-            TimestampSearch::Found { offset, .. } if offset >= end => TimestampSearch::NotFound,
+        let partition = self.readable_by_id(id)?;
+        let seen = match found {
+            TimestampSearch::Found { offset, .. } if offset >= end(partition, is_committed) => {
+                TimestampSearch::NotFound
+            }
             seen => seen,
-        })
+        };
+        match seen {
+            // The leader before this one may have told of it.
+            TimestampSearch::NotFound if !partition.is_end_known() => Err(ErrorCode::OffsetNotAvailable),
+            seen => Ok(seen),
+        }
     }
 }
 

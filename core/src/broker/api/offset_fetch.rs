@@ -4,6 +4,7 @@
 //! - Tells up to where groups have read, of the partitions that are named or of all where none are. What is not committed is
 //!   not told.
 //! - An offset that nobody committed is -1 and no error, of a group that is not there too: clients begin then where they like.
+//! - An offset that was committed for an earlier topic of the same name is not told.
 //! - Who wants stable offsets is told UNSTABLE_OFFSET_COMMIT of one that an open transaction may change, and asks again.
 //!
 //! Versions
@@ -11,6 +12,8 @@
 //! - 9 members of the consumer protocol · 10 topic ids
 //!
 //! Differs from Kafka
+//! - A new coordinator is COORDINATOR_LOAD_IN_PROGRESS until all of its log is committed, which with too few in-sync replicas is
+//!   until more are back; Kafka's answers meanwhile, with offsets that may be old.
 //! - Of what a request names again, eight repeats are answered and the others left out; Kafka answers all.
 
 use std::sync::Arc;
@@ -139,7 +142,7 @@ fn all(topics: &Topics, ask: Ask, offsets: &Offsets) -> Vec<OffsetFetchResponseT
     let mut told: Vec<OffsetFetchResponseTopics> = Vec::new();
     for ((topic, partition), value) in offsets {
         let id = topics.find(topic, TopicId::ZERO).map_or(Uuid::ZERO, |topic| Uuid::from_bytes(topic.id.0));
-        if ask.version >= IDS_FROM && id.is_zero() {
+        if ask.version >= IDS_FROM && id.is_zero() || !value.is_of(TopicId(id.to_bytes())) {
             continue;
         }
         let row = row(*partition, Some(value));
@@ -164,10 +167,10 @@ fn one(
     ask: Ask,
     (asked, offsets): (&OffsetFetchRequestTopics, Option<&Offsets>),
 ) -> OffsetFetchResponseTopics {
-    let name: Arc<str> = match topics.find(&asked.name, TopicId(asked.topic_id.to_bytes())) {
-        Ok(topic) => topic.name.as_str().into(),
+    let (name, id): (Arc<str>, _) = match topics.find(&asked.name, TopicId(asked.topic_id.to_bytes())) {
+        Ok(topic) => (topic.name.as_str().into(), topic.id),
         // A name is looked for whether its topic is there or not.
-        Err(_) if asked.topic_id.is_zero() => Arc::from(&*asked.name),
+        Err(_) if asked.topic_id.is_zero() => (Arc::from(&*asked.name), TopicId::ZERO),
         Err(error) => {
             let error = ask.refuse(turn, error);
             let mut told = told_topic(asked, |_| None);
@@ -175,7 +178,8 @@ fn one(
             return told;
         }
     };
-    told_topic(asked, |partition| offsets?.get(&(Arc::clone(&name), partition)))
+    // Its coordinator may have been reading its log, or down, when the one before was deleted.
+    told_topic(asked, |partition| offsets?.get(&(Arc::clone(&name), partition)).filter(|value| value.is_of(id)))
 }
 
 fn told_topic<'a>(
@@ -212,4 +216,36 @@ fn of_old(topic: OffsetFetchResponseTopics, error: i16) -> OffsetFetchResponseTo
     });
     told.partitions = rows.collect();
     told
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{broker::tests::TestBroker, time::Timestamp, wire::Api};
+
+    #[test]
+    fn an_offset_of_an_earlier_topic_of_the_name_is_not_told() {
+        let mut broker = TestBroker::new();
+        let now = broker.with_topic("t", 3, &[]);
+        let value = |topic_id| OffsetCommitValue {
+            offset: 5,
+            leader_epoch: -1,
+            metadata: "".into(),
+            commit_timestamp: Timestamp(0),
+            expire_timestamp: None,
+            topic_id,
+        };
+        let ids = [now, TopicId([9; 16]), TopicId::ZERO];
+        let offsets: Offsets = (0..).zip(ids).map(|(index, id)| (("t".into(), index), value(id))).collect();
+        let mut asked = OffsetFetchRequestTopics::default();
+        (asked.name, asked.partition_indexes) = ("t".into(), vec![0, 1, 2]);
+        broker.ask((Api::OffsetFetch, 8), &OffsetFetchRequest::default(), |topics, turn, ask, _| {
+            let told = |topic: &OffsetFetchResponseTopics| -> Vec<_> {
+                topic.partitions.iter().map(|row| (row.partition_index, row.committed_offset)).collect()
+            };
+            assert_eq!(told(&one(turn, topics, ask, (&asked, Some(&offsets)))), [(0, 5), (1, -1), (2, 5)]);
+            assert_eq!(told(&all(topics, ask, &offsets)[0]), [(0, 5), (2, 5)]);
+            Handled::Silent
+        });
+    }
 }

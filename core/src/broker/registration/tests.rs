@@ -4,7 +4,7 @@ const START: Instant = Instant(1_000_000);
 
 fn begun() -> (Registration, Rng) {
     let mut rng = Rng::new(7);
-    (Registration::new(RegistrationOptions::default(), &mut rng, START), rng)
+    (Registration::new(RegistrationOptions::default(), Duration::from_secs(2), &mut rng, START), rng)
 }
 
 fn told(is_caught_up: bool, is_fenced: bool, should_shut_down: bool) -> Result<HeartbeatTold, ErrorCode> {

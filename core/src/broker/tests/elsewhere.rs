@@ -19,6 +19,7 @@ use crate::{
     effect::{Frame, Listener},
     error::ErrorCode,
     ids::*,
+    log::TimestampSearch,
     record::internal::metadata::*,
     replica::{FollowerPosition, ReplicaFetched},
     time::Instant,
@@ -215,6 +216,24 @@ fn replicate(broker: &mut TestBroker, high_watermark: Offset) {
         assert_eq!(moved, [PARTITION]);
     });
     broker.commit();
+}
+
+/// KIP-207: the leader before it may have acknowledged the second batch.
+#[test]
+fn a_new_leader_does_not_say_that_there_is_no_record_before_it_knows() {
+    let mut broker = broker(2, &[]);
+    replicate(&mut broker, 2);
+    let change =
+        PartitionChangeRecord { topic_id: PARTITION.topic, partition_id: 0, leader: BrokerId(1), ..Default::default() };
+    let mut image = broker.topics.catalog.image().unwrap().clone();
+    image.apply(&MetadataRecord::PartitionChange(change), 100);
+    broker.turn(|topics, turn| topics.follow(turn, &image, 101, Some(1)));
+    let search = |broker: &TestBroker, time| broker.topics.search(PARTITION, time, false);
+    assert!(matches!(search(&broker, 2), Ok(TimestampSearch::Found { offset: 1, .. })));
+    assert_eq!(search(&broker, 3).err(), Some(ErrorCode::OffsetNotAvailable));
+    let level = FollowerPosition { replica: BrokerId(2), epoch: 2, log_end: 4, log_start: 0 };
+    broker.turn(|topics, turn| topics.partitions.on_position(turn, PARTITION, level));
+    assert!(matches!(search(&broker, 3), Ok(TimestampSearch::NotFound)));
 }
 
 #[test]

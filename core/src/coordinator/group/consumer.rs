@@ -25,7 +25,7 @@ pub(in crate::coordinator) use self::{
 };
 pub use self::{
     heartbeat::{Beaten, Beating, TopicView},
-    sessions::{HEARTBEAT_INTERVAL, Sessions},
+    sessions::Sessions,
 };
 use crate::{
     coordinator::{GroupId, MemberId},

@@ -9,8 +9,6 @@ pub struct DirOptions {
     pub hot_bytes_max: u64,
     /// `producer.id.expiration.ms`.
     pub producer_expiration: Duration,
-    /// `log.retention.check.interval.ms`.
-    pub retention_check: Duration,
     /// `log.flush.offset.checkpoint.interval.ms`: how often recovery points are written, at least.
     pub checkpoint: Duration,
     /// `replica.high.watermark.checkpoint.interval.ms`.
@@ -30,7 +28,6 @@ impl Default for DirOptions {
         Self {
             hot_bytes_max: 64 * 1024 * 1024,
             producer_expiration: Duration::from_secs(86_400),
-            retention_check: Duration::from_secs(300),
             checkpoint: Duration::from_secs(60),
             high_watermarks: Duration::from_secs(5),
             checkpoint_bytes: 16 * 1024 * 1024,

@@ -127,7 +127,7 @@ fn tell(broker: &mut Broker, id: TopicPartition, fetched: Fetched) {
     assert!(broker.settle());
     for _ in 0..2 {
         broker.world.pass(5_000);
-        broker.turn(|turn, partitions, dir| partitions.on_tick(turn, dir));
+        broker.turn(|turn, partitions, dir| partitions.on_tick(turn, dir, &Default::default()));
         assert!(broker.settle());
     }
 }

@@ -180,7 +180,7 @@ pub(super) fn take(broker: &mut Broker, step: Step) -> bool {
         Retain(name, bytes, millis) => retain(broker, name, (bytes, millis)),
         Pass(millis) => {
             broker.world.pass(millis);
-            broker.turn(|turn, partitions, dir| partitions.on_tick(turn, dir));
+            broker.turn(|turn, partitions, dir| partitions.on_tick(turn, dir, &Default::default()));
         }
         Calls(count) => {
             for _ in 0..count {

@@ -23,7 +23,7 @@ pub(super) fn check(now: Instant, servers: &[Server], is_damaged: impl Fn(&Serve
         let wall = server.clock.now(now).wall;
         for partition in topics.partitions.iter().filter(is_whole) {
             let id = partition.id();
-            if let Some(why) = too_old(partition, before(wall, ROUNDS * server.options.dir.retention_check)) {
+            if let Some(why) = too_old(partition, before(wall, ROUNDS * server.options.config.retention_check)) {
                 return Err(("L11", format!("{id:?} of {}: {why}", server.id)));
             }
             let backoff = server.options.config.cleaner_backoff.max(Duration::from_secs(1));

@@ -130,7 +130,7 @@ const SETTINGS: &[Setting] = &[
     setting!(positive "request.memory", u64, 1_u64 << 40, network.request_memory_max),
     setting!(number "hot.bytes", u64, 1_u64 << 40, dir.hot_bytes_max),
     setting!(time "producer.expiration", MILLI, dir.producer_expiration),
-    setting!(time "retention.check", MILLI, dir.retention_check),
+    setting!(time "retention.check", MILLI, config.retention_check),
     setting!(time "checkpoint", MILLI, dir.checkpoint),
     setting!(time "high.watermarks", MILLI, dir.high_watermarks),
     setting!(positive "checkpoint.bytes", u64, 1_u64 << 40, dir.checkpoint_bytes),

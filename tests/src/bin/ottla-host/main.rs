@@ -12,7 +12,7 @@ use std::{
 
 use arguments::{Arguments, Only};
 use clap::Parser;
-use ottla_tests::host::{Cluster, ClusterOptions, Command, Panicked, Told};
+use ottla_tests::host::{Cluster, ClusterOptions, Command, Panicked, Told, broker_config, is_inert};
 use tokio::{
     runtime,
     signal::unix::{Signal, SignalKind, signal},
@@ -48,6 +48,11 @@ async fn serve(options: ClusterOptions) -> ExitCode {
         Ok(signals) => signals,
         Err(why) => return refuse(&why.to_string()),
     };
+    let inert: Vec<&str> = options.configs.iter().map(|(name, _)| &**name).filter(|name| is_inert(name)).collect();
+    // What is refused is one line, and nothing else.
+    if !inert.is_empty() && broker_config(&options.configs).is_ok() {
+        complain(format!("without effect here: {}", inert.join(", ")));
+    }
     let (told, mut heard) = mpsc::unbounded_channel();
     let starting = on_a_thread(move || Cluster::start(options, Arc::new(move |what| _ = told.send(what))));
     let mut cluster = match signals.unless_interrupted(starting).await {

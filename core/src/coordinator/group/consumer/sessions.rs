@@ -9,10 +9,6 @@ use crate::{
     time::{Instant, sooner},
 };
 
-/// `group.consumer.session.timeout.ms` and `group.consumer.heartbeat.interval.ms`, with Kafka's defaults.
-pub const SESSION_TIMEOUT: Duration = Duration::from_secs(45);
-pub const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(5);
-
 #[derive(Clone, Copy, Debug)]
 struct Session {
     until: Instant,
@@ -20,17 +16,23 @@ struct Session {
     revoke_by: Option<(i32, Instant)>,
 }
 
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug)]
 pub struct Sessions {
+    /// `group.consumer.session.timeout.ms`.
+    timeout: Duration,
     members: SortedMap<MemberId, Session>,
     /// The topics were looked at as of this version.
     pub topics_version: u64,
 }
 
 impl Sessions {
+    pub fn new(timeout: Duration) -> Self {
+        Self { timeout, members: SortedMap::new(), topics_version: 0 }
+    }
+
     /// Of a group that was coordinated elsewhere: all are heard of just now.
-    pub fn load(now: Instant, group: &ConsumerGroup) -> Self {
-        let mut sessions = Self::default();
+    pub fn load(now: Instant, timeout: Duration, group: &ConsumerGroup) -> Self {
+        let mut sessions = Self::new(timeout);
         group.members.iter().for_each(|(id, member)| sessions.see(now, id, member));
         sessions
     }
@@ -42,7 +44,7 @@ impl Sessions {
             Some((epoch, by)) if epoch == member.epoch => (epoch, by),
             _ => (member.epoch, now + timeout),
         });
-        self.members.insert(Arc::clone(id), Session { until: now + SESSION_TIMEOUT, revoke_by });
+        self.members.insert(Arc::clone(id), Session { until: now + self.timeout, revoke_by });
     }
 
     /// A static member that is away has given up everything. It is waited for until its session is over.

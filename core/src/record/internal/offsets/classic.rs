@@ -1,5 +1,5 @@
 //! Values of committed offsets and of groups of the classic protocol. Written in the layout of old, which every Kafka reads
-//! (KIP-915); read in both.
+//! (KIP-915), unless there is a topic's id to say; read in both.
 
 use std::sync::Arc;
 
@@ -7,13 +7,17 @@ use bytes::Bytes;
 
 use super::layout::Layout;
 use crate::{
-    ids::{LeaderEpoch, Offset},
-    record::internal::reader::{Malformed, Reader},
+    ids::{LeaderEpoch, Offset, TopicId},
+    record::internal::{
+        field::Field,
+        reader::{Malformed, Reader},
+    },
     time::Timestamp,
 };
 
 /// Both values have compact lengths from here on, and no later version.
 const COMPACT_VERSION: i16 = 4;
+const TOPIC_ID_TAG: u32 = 0;
 
 /// Up to where a group has read a partition.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -27,20 +31,34 @@ pub struct OffsetCommitValue {
     pub commit_timestamp: Timestamp,
     /// Where the client said itself how long it is kept (versions 2 to 4 of OffsetCommit).
     pub expire_timestamp: Option<Timestamp>,
+    /// Zero: it is not known, and the offset is of whichever topic has the name.
+    pub topic_id: TopicId,
 }
 
 impl OffsetCommitValue {
     pub(super) fn encode(&self) -> Bytes {
-        let version: i16 = if self.expire_timestamp.is_some() { 1 } else { 3 };
+        let version = match self.expire_timestamp {
+            Some(_) => 1,
+            None if self.topic_id.is_zero() => 3,
+            None => COMPACT_VERSION,
+        };
         let mut bytes = version.to_be_bytes().to_vec();
         bytes.extend_from_slice(&self.offset.to_be_bytes());
-        if version == 3 {
+        if version >= 3 {
             bytes.extend_from_slice(&self.leader_epoch.to_be_bytes());
         }
-        Layout::Plain.put_text(&mut bytes, &self.metadata);
+        match version {
+            COMPACT_VERSION => self.metadata.write(&mut bytes, version),
+            _ => Layout::Plain.put_text(&mut bytes, &self.metadata),
+        }
         bytes.extend_from_slice(&self.commit_timestamp.0.to_be_bytes());
         if let Some(expire) = self.expire_timestamp {
             bytes.extend_from_slice(&expire.0.to_be_bytes());
+        }
+        if version == COMPACT_VERSION {
+            // One tagged field, its tag, and its length.
+            bytes.extend_from_slice(&[1, TOPIC_ID_TAG as u8, 16]);
+            bytes.extend_from_slice(&self.topic_id.0);
         }
         bytes.into()
     }
@@ -52,9 +70,22 @@ impl OffsetCommitValue {
         let metadata = layout.take_text(&mut reader)?;
         let commit_timestamp = Timestamp(i64::from_be_bytes(reader.take_array()?));
         let expire = if version == 1 { i64::from_be_bytes(reader.take_array()?) } else { -1 };
-        layout.pass_tags(&mut reader)?;
+        let mut topic_id = TopicId::ZERO;
+        if layout == Layout::Compact {
+            reader.take_tags(|tag, field| {
+                if tag == TOPIC_ID_TAG {
+                    topic_id = TopicId(field.take_array()?);
+                }
+                Ok(tag == TOPIC_ID_TAG)
+            })?;
+        }
         let expire_timestamp = (expire != -1).then_some(Timestamp(expire));
-        Ok(Self { offset, leader_epoch, metadata, commit_timestamp, expire_timestamp })
+        Ok(Self { offset, leader_epoch, metadata, commit_timestamp, expire_timestamp, topic_id })
+    }
+
+    /// Whether it may be of the topic that has its name now. Zero: none has.
+    pub fn is_of(&self, topic: TopicId) -> bool {
+        self.topic_id.is_zero() || topic.is_zero() || self.topic_id == topic
     }
 }
 

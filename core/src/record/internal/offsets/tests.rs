@@ -1,5 +1,5 @@
 use super::*;
-use crate::{record::internal::table::NamedField, rng::Rng, time::Timestamp};
+use crate::{ids::TopicId, record::internal::table::NamedField, rng::Rng, time::Timestamp};
 use proptest::prelude::*;
 
 fn text(of: &str) -> Arc<str> {
@@ -13,6 +13,7 @@ fn committed(offset: i64) -> OffsetCommitValue {
         metadata: text("m"),
         commit_timestamp: Timestamp(7),
         expire_timestamp: None,
+        topic_id: TopicId::ZERO,
     }
 }
 
@@ -62,6 +63,9 @@ fn every_version_of_an_offset_is_read() {
     assert_eq!(commit(Some(kept)).encode().1.as_deref(), Some(&bytes[..]));
     let compact = b"\0\x04\0\0\0\0\0\0\0\x05\0\0\0\x04\x02m\0\0\0\0\0\0\0\x07\0";
     assert_eq!(read(compact), Ok(commit(Some(committed(5)))));
+    let of_topic = commit(Some(OffsetCommitValue { topic_id: TopicId(*b"0123456789abcdef"), ..committed(5) }));
+    let tagged = [&compact[..compact.len() - 1], b"\x01\0\x100123456789abcdef"].concat();
+    assert_eq!((of_topic.encode().1.as_deref(), read(&tagged)), (Some(&tagged[..]), Ok(of_topic.clone())));
     assert_eq!(read(b"\0\x05"), Err(Malformed::Version));
 }
 

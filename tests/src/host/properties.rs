@@ -1,0 +1,106 @@
+//! What a `server.properties` of Apache Kafka says, as far as this host goes by it.
+
+use ottla_core::config::{BrokerConfig, ConfigError};
+
+/// Kafka's names for a time in other units: the row that they stand for, and their milliseconds. The finest that is said counts.
+const COARSE: [(&str, &str, i64); 4] = [
+    ("log.retention.hours", "log.retention.ms", 3_600_000),
+    ("log.retention.minutes", "log.retention.ms", 60_000),
+    ("log.roll.hours", "log.roll.ms", 3_600_000),
+    ("log.roll.jitter.hours", "log.roll.jitter.ms", 3_600_000),
+];
+
+/// Kafka's names that tests commonly set, and that change nothing here which a client could see (decision 18).
+const INERT: [&str; 20] = [
+    "controller.socket.timeout.ms",
+    "group.consumer.max.heartbeat.interval.ms",
+    "group.consumer.max.session.timeout.ms",
+    "group.consumer.min.heartbeat.interval.ms",
+    "group.consumer.min.session.timeout.ms",
+    "group.coordinator.append.linger.ms",
+    "log.cleaner.threads",
+    "log.flush.interval.ms",
+    "log.index.interval.bytes",
+    "log.initial.task.delay.ms",
+    "log.segment.delete.delay.ms",
+    "num.recovery.threads.per.data.dir",
+    "num.replica.fetchers",
+    "replica.fetch.max.bytes",
+    "replica.high.watermark.checkpoint.interval.ms",
+    "replica.socket.timeout.ms",
+    "share.coordinator.state.topic.min.isr",
+    "share.coordinator.state.topic.replication.factor",
+    "socket.receive.buffer.bytes",
+    "socket.send.buffer.bytes",
+];
+
+/// What cannot be turned off.
+const ALWAYS: [&str; 3] = ["controlled.shutdown.enable", "delete.topic.enable", "log.cleaner.enable"];
+
+/// What the host is told in another way, and how.
+const OTHERWISE: [(&str, &str); 6] = [
+    ("listeners", "it listens on 127.0.0.1, where --port says"),
+    ("advertised.listeners", "it listens on 127.0.0.1, where --port says"),
+    ("log.dir", "records are kept where --data says"),
+    ("log.dirs", "records are kept where --data says"),
+    ("controller.quorum.voters", "the quorum is as --brokers and --controllers say"),
+    ("process.roles", "the quorum is as --brokers and --controllers say"),
+];
+
+/// # Errors
+/// The first name that is not known, or value that cannot be.
+pub fn broker_config(properties: &[(String, String)]) -> Result<BrokerConfig, ConfigError> {
+    let mut config = BrokerConfig::default();
+    for (coarse, fine, unit) in COARSE {
+        for (_, value) in properties.iter().filter(|(name, _)| name == coarse) {
+            let why = |_| ConfigError::InvalidValue { name: coarse, why: "Not a number of type INT".to_owned() };
+            let count: i32 = value.trim().parse().map_err(why)?;
+            config.set(fine, &(i64::from(count) * unit).max(-1).to_string())?;
+        }
+    }
+    for (name, value) in properties {
+        if let Some((name, how)) = OTHERWISE.into_iter().find(|(known, _)| known == name) {
+            return Err(ConfigError::InvalidValue { name, why: how.to_owned() });
+        }
+        match ALWAYS.into_iter().find(|known| known == name) {
+            Some(_) if value.trim().eq_ignore_ascii_case("true") => {}
+            Some(name) => return Err(ConfigError::InvalidValue { name, why: "it is always true".to_owned() }),
+            None if is_inert(name) || COARSE.iter().any(|(coarse, ..)| coarse == name) => {}
+            None => config.set(name, value)?,
+        }
+    }
+    Ok(config)
+}
+
+/// Whether it is taken, and changes nothing.
+pub fn is_inert(name: &str) -> bool {
+    INERT.contains(&name)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn of(properties: &[(&str, &str)]) -> Result<BrokerConfig, String> {
+        let owned: Vec<_> = properties.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned())).collect();
+        broker_config(&owned).map_err(|why| why.to_string())
+    }
+
+    #[test]
+    fn the_finest_unit_counts_in_whatever_order() {
+        let retention = |properties: &[(&str, &str)]| of(properties).unwrap().retention.0;
+        assert_eq!(retention(&[("log.retention.hours", "2")]), Some(7_200_000));
+        assert_eq!(retention(&[("log.retention.minutes", "1"), ("log.retention.hours", "2")]), Some(60_000));
+        assert_eq!(retention(&[("log.retention.ms", "5"), ("log.retention.minutes", "1")]), Some(5));
+        assert_eq!(retention(&[("log.retention.hours", "-1")]), None);
+    }
+
+    #[test]
+    fn nothing_is_passed_over_that_a_client_could_see() {
+        assert_eq!(of(&[("num.replica.fetchers", "4"), ("delete.topic.enable", "true")]), Ok(BrokerConfig::default()));
+        assert_eq!(of(&[("delete.topic.enable", "false")]).unwrap_err(), "delete.topic.enable: it is always true");
+        assert_eq!(of(&[("log.dirs", "/x")]).unwrap_err(), "log.dirs: records are kept where --data says");
+        assert_eq!(of(&[("no.such", "1")]).unwrap_err(), "unknown config `no.such`");
+        assert!(INERT.iter().chain(&ALWAYS).all(|name| BrokerConfig::row(name).is_none()));
+    }
+}
