@@ -26,6 +26,7 @@ use crate::{
     effect::{FileName, Frame, WriteOp},
     ids::*,
     record::{Batch, BatchHeader, HEADER_BYTES},
+    time::Timestamp,
     trace::Event,
     turn::Turn,
 };
@@ -89,16 +90,17 @@ impl Compaction {
         key_bytes_max: u64,
     ) -> Option<Self> {
         let now = turn.now.wall;
-        let age = |segment: &Segment| now.0.saturating_sub(segment.latest().0);
+        let age = |time: Timestamp| now.0.saturating_sub(time.0);
         let lag_min = i64::try_from(config.compaction_lag_min.as_millis()).unwrap_or(i64::MAX);
         let lag_max = i64::try_from(config.compaction_lag_max.as_millis()).unwrap_or(i64::MAX);
         let ends = log.sealed.iter().skip(1).map(|next| next.base_offset()).chain([log.active.base_offset()]);
-        let settled =
-            log.sealed.iter().zip(ends).take_while(|(segment, end)| *end <= stable && age(segment) >= lag_min);
+        // Without a lag nothing waits, not even for a record of the future.
+        let is_ripe = |segment: &Segment| lag_min == 0 || !segment.has_records() || age(segment.latest()) >= lag_min;
+        let settled = log.sealed.iter().zip(ends).take_while(|(segment, end)| *end <= stable && is_ripe(segment));
         let (mut segments, mut dirty, mut clean, mut is_overdue) = (Vec::new(), 0, 0, false);
         for (segment, end) in settled {
             match end > cleaned_to {
-                true => (dirty, is_overdue) = (dirty + segment.size(), is_overdue || age(segment) > lag_max),
+                true => (dirty, is_overdue) = (dirty + segment.size(), is_overdue || age(segment.earliest()) > lag_max),
                 false => clean += segment.size(),
             }
             segments.push(segment.clone());
@@ -110,7 +112,7 @@ impl Compaction {
         let (topic, partition) = (log.id().topic, log.id().partition);
         turn.note(Event::CompactionBegun { topic, partition, from: cleaned_to, dirty, clean });
         let kept = i64::try_from(config.delete_retention.as_millis()).unwrap_or(i64::MAX);
-        let horizon = crate::time::Timestamp(now.0.saturating_add(kept));
+        let horizon = Timestamp(now.0.saturating_add(kept));
         let first = segments.iter().rposition(|segment| segment.base_offset() <= cleaned_to).unwrap_or(0);
         Some(Self {
             id: log.id(),
@@ -192,12 +194,12 @@ impl Compaction {
     fn begin_writing(&mut self, dir: &mut LogDir, log: &Log, config: &TopicConfig) {
         let first = &self.segments[0];
         let (base, mut size) = (first.base_offset(), 0);
-        let fits = |segment: &&Arc<Segment>| {
+        let fits = |(segment, behind): &(&Arc<Segment>, &Segment)| {
             size += segment.size();
             // Positions and relative offsets have 31 bits, and so does what a batch without records spans.
-            size <= u64::from(config.segment_bytes) && segment.base_offset() - base < i64::from(i32::MAX) / 2
+            size <= u64::from(config.segment_bytes) && behind.base_offset() - base <= i64::from(i32::MAX)
         };
-        let count = self.segments.iter().take_while(fits).count().max(1);
+        let count = self.segments.iter().zip(log.segments_from(base).skip(1)).take_while(fits).count().max(1);
         let segment = Segment::new(log.directory(), base, self.segments[count - 1].latest());
         let file: FileName = format!("{}.cleaned", segment.log_file()).into();
         // Of one that was given up.

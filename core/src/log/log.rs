@@ -22,7 +22,7 @@ use crate::{
     effect::{Frame, WriteOp},
     error::ErrorCode,
     ids::*,
-    record::{Batch, BatchHeader, internal::TransactionMarker},
+    record::{Batch, internal::TransactionMarker},
     time::*,
     trace::Event,
     turn::Turn,
@@ -313,7 +313,7 @@ impl Log {
         if let Some(aborted) = self.producers.aborted(ended) {
             self.active.abort(aborted, &mut ops);
         }
-        self.write(dir, batch, &header, &mut ops);
+        self.write(turn.now.wall, dir, batch, &mut ops);
         self.log_end = header.last_offset() + 1;
         pending.end = self.log_end;
         // Counted by offsets: never more than `flush.messages` records lie behind the last flush.
@@ -323,11 +323,12 @@ impl Log {
         dir.enqueue(ops, Some(Mark::LogEnd(self.id, self.log_end)), sync);
     }
 
-    fn write(&mut self, dir: &mut LogDir, batch: &Batch, header: &BatchHeader, ops: &mut Vec<WriteOp>) {
+    fn write(&mut self, now: Timestamp, dir: &mut LogDir, batch: &Batch, ops: &mut Vec<WriteOp>) {
+        let header = batch.header();
         let hot = HotBatch::new(batch, header);
         let mut bytes = Frame::with_capacity(2);
         hot.push_to(&mut bytes);
-        self.active.append(header, bytes, ops);
+        self.active.append(now, header, bytes, ops);
         let before = self.hot.cost();
         let new_run = self.hot.push(hot);
         dir.add_hot(self.id, self.hot.cost() - before, new_run);

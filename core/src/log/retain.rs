@@ -61,21 +61,25 @@ impl Log {
             kept.is_some_and(|kept| turn.now.wall.0.saturating_sub(segment.latest().0) > kept)
         };
         let mut excess = config.retention_bytes.0.map_or(0, |kept| self.size().saturating_sub(kept));
-        let mut start = self.log_start;
+        let (mut start, mut is_all) = (self.log_start, false);
         let mut ends = self.segments().skip(1).map(Segment::base_offset);
         for segment in self.segments() {
             let is_active = segment.base_offset() == self.active.base_offset();
             let end = ends.next().unwrap_or(self.log_end);
             let is_beyond = excess > 0 && excess >= segment.size();
-            if segment.is_empty() || end > limit || !(is_old(segment) || is_beyond) || (is_active && self.has_pending())
-            {
+            let is_due = is_old(segment) || is_beyond;
+            if !is_due && !segment.has_records() {
+                // It goes with the next one that does.
+                continue;
+            }
+            if segment.is_empty() || end > limit || !is_due || (is_active && self.has_pending()) {
                 break;
             }
             excess -= segment.size().min(excess);
-            start = end;
+            (start, is_all) = (end, is_active);
         }
         drop(ends);
-        if start == self.log_end && start > self.log_start && !self.active.is_empty() {
+        if is_all {
             // Everything goes. The next offset must not be forgotten with it: an empty segment begins there.
             self.roll(turn, dir);
         }

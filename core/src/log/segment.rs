@@ -32,6 +32,8 @@ pub struct Segment {
     aborted: AbortedTransactions,
     /// When it began, by the broker's clock; after a restart, when it was opened.
     created: Timestamp,
+    /// When it was last appended to, likewise.
+    modified: Timestamp,
 }
 
 /// What an append changes beside the indexes. With `SegmentMark` it can be taken back.
@@ -40,6 +42,8 @@ struct SegmentState {
     /// Bytes of batches.
     size: u64,
     bytes_since_entry: u64,
+    /// Compaction may leave none.
+    has_records: bool,
     /// The largest timestamp so far, and the last offset of the first batch that has it.
     max_timestamp: Timestamp,
     max_timestamp_offset: Offset,
@@ -67,6 +71,7 @@ impl Segment {
             state: SegmentState {
                 size: 0,
                 bytes_since_entry: 0,
+                has_records: false,
                 max_timestamp: Timestamp::NONE,
                 max_timestamp_offset: base_offset,
                 first_timestamp: None,
@@ -75,6 +80,7 @@ impl Segment {
             times: TimeIndex::default(),
             aborted: AbortedTransactions::default(),
             created,
+            modified: created,
         }
     }
 
@@ -152,7 +158,17 @@ impl Segment {
 
     /// The time retention counts from: its latest record's, or where records carry none its own.
     pub fn latest(&self) -> Timestamp {
-        if self.state.max_timestamp.0 >= 0 { self.state.max_timestamp } else { self.created }
+        if self.state.max_timestamp.0 >= 0 { self.state.max_timestamp } else { self.modified }
+    }
+
+    /// The time of its first batch, where that is known.
+    pub fn earliest(&self) -> Timestamp {
+        self.state.first_timestamp.filter(|first| first.0 >= 0).unwrap_or(self.latest())
+    }
+
+    /// One without has no age that outlasts a restart.
+    pub fn has_records(&self) -> bool {
+        self.state.has_records
     }
 
     /// Where the batches that may hold `offset` begin.
@@ -188,7 +204,8 @@ impl Segment {
     }
 
     /// Adds a batch that is at its offset, and to `ops` what storage has to do for it.
-    pub fn append(&mut self, batch: &BatchHeader, bytes: Frame, ops: &mut Vec<WriteOp>) {
+    pub fn append(&mut self, now: Timestamp, batch: &BatchHeader, bytes: Frame, ops: &mut Vec<WriteOp>) {
+        self.modified = now;
         let (at, entries) = (self.state.size, (self.offsets.len(), self.times.len()));
         ops.push(WriteOp::Append { file: self.log.clone(), at, bytes });
         self.note(batch);
@@ -211,6 +228,7 @@ impl Segment {
             self.times.push(state.max_timestamp, (state.max_timestamp_offset - self.base_offset) as u32);
             state.bytes_since_entry = 0;
         }
+        state.has_records |= batch.record_count > 0;
         state.bytes_since_entry += batch.size() as u64;
         state.size += batch.size() as u64;
     }
@@ -267,6 +285,7 @@ impl Segment {
             self.state.max_timestamp = timestamp;
             self.state.max_timestamp_offset = self.base_offset + i64::from(offset);
         }
+        self.state.has_records = size > 0;
         (self.offsets, self.times, self.state.size) = (offsets, times, size);
     }
 
@@ -303,7 +322,10 @@ impl RollLimits {
     /// Of the segment that begins at `base`. Its jitter is drawn from which one it is, so that nothing has to be kept of it.
     pub fn new(config: &TopicConfig, id: TopicPartition, base: Offset, now: Timestamp) -> Self {
         let millis = |time: Duration| i64::try_from(time.as_millis()).unwrap_or(i64::MAX);
-        let (age, jitter_max) = (millis(config.segment_age), millis(config.segment_jitter.min(config.segment_age)));
+        // The active segment is never compacted (KIP-354).
+        let lag_max = if config.cleanup_policy.is_compacted { config.compaction_lag_max } else { Duration::MAX };
+        let age = millis(config.segment_age.min(lag_max));
+        let jitter_max = millis(config.segment_jitter).min(age);
         let seed = u128::from_be_bytes(id.topic.0) as u64 ^ (id.partition as u64).rotate_right(20) ^ base as u64;
         let jitter = if jitter_max > 0 { Rng::new(seed).below(jitter_max as u64) as i64 } else { 0 };
         let bytes = u64::from(config.segment_bytes).min(SEGMENT_BYTES_MAX);

@@ -24,7 +24,7 @@ pub(super) struct Filter {
     known_to: Offset,
     /// Of transactions that were aborted: whose, and from where to its marker.
     aborted: SortedMap<(ProducerId, Offset), Offset>,
-    /// Producers of whose transaction records were found, and its marker not yet.
+    /// Producers of whose transaction batches were found, and its marker not yet.
     in_transaction: SortedSet<ProducerId>,
     /// Of each producer the epoch, and where its last batch ends if it sent one in that.
     producers: SortedMap<ProducerId, (ProducerEpoch, Option<Offset>)>,
@@ -75,12 +75,13 @@ impl Filter {
         if header.is_control() {
             return self.left_of_marker(batch);
         }
+        // Also of one without records: who reads the log anew would find a transaction that never ends.
+        if header.is_transactional() {
+            self.in_transaction.insert(header.producer_id);
+        }
         let is_last = self.is_last_of_producer(header);
         if header.record_count == 0 {
             return Ok(if is_last { Left::All } else { Left::Nothing });
-        }
-        if header.is_transactional() {
-            self.in_transaction.insert(header.producer_id);
         }
         let mut kept = Vec::new();
         if !self.is_aborted(header) {

@@ -382,3 +382,68 @@ fn where_memory_ends_before_the_keys_do_the_rest_comes_later() {
     assert_eq!(broker.latest(), latest);
     broker.assert_whole();
 }
+
+/// T09: whoever reads the log anew would find a transaction that nobody ends.
+#[test]
+fn a_marker_stays_with_the_empty_batch_of_its_transaction() {
+    let mut broker = Broker::new();
+    broker.config.delete_retention = Duration::ZERO;
+    let stamp = ProducerStamp { producer_id: 8, producer_epoch: 0, base_sequence: 0, is_transactional: true };
+    broker.put(&[("a", Some("1"))], Some(stamp));
+    let marker = TransactionMarker { producer_id: 8, producer_epoch: 0, is_committed: true, coordinator_epoch: 1 };
+    broker.append(marker.batch(Timestamp(1)));
+    for _ in 0..4 {
+        overwrite(&mut broker);
+        broker.compact().unwrap();
+        broker.world.pass(1);
+    }
+    let of_producer = broker.batches().into_iter().filter(|batch| batch.header().producer_id == 8);
+    assert_eq!(of_producer.map(|batch| batch.header().is_control()).collect::<Vec<_>>(), [false, true]);
+}
+
+/// Some segments of nothing but `a`.
+fn overwrite(broker: &mut Broker) {
+    (0..9).for_each(|_| _ = broker.put(&[("a", Some("a value that fills segments"))], None));
+}
+
+#[test]
+fn a_record_of_the_future_holds_nothing_up() {
+    let mut broker = Broker::new();
+    let mut early = BatchBuilder::new(Compression::None);
+    early.append(Timestamp(broker.world.now.wall.0 + 3_000_000), Some(b"a"), Some(b"1"), &[]);
+    broker.append(early.finish(None));
+    overwrite(&mut broker);
+    assert_eq!(broker.compact(), Some(broker.log.active.base_offset()));
+}
+
+/// KIP-354.
+#[test]
+fn what_is_overdue_is_compacted_however_little_was_written() {
+    let mut broker = Broker::new();
+    broker.config.compaction_lag_max = Duration::from_secs(1);
+    broker.put(&[("a", Some("secret"))], None);
+    broker.put(&[("a", None)], None);
+    broker.world.pass(1_001);
+    broker.put(&[("b", Some("1"))], None);
+    broker.compact().unwrap();
+    assert_eq!(broker.told()[0], (1, "a".to_owned(), None));
+}
+
+#[test]
+fn a_segment_of_which_nothing_is_left_does_not_keep_older_records_after_a_restart() {
+    let mut broker = Broker::new();
+    overwrite(&mut broker);
+    broker.compact().unwrap();
+    broker.world.pass(8_000);
+    let mut reopened = broker.reopened();
+    assert!(!reopened.log.segments().next().unwrap().has_records());
+    reopened.config.set("cleanup.policy", "compact,delete").unwrap();
+    reopened.config.set("retention.ms", "10000").unwrap();
+    let mut start_after = |millis| {
+        reopened.world.pass(millis);
+        let end = reopened.log.log_end_offset();
+        reopened.log.retain(&mut reopened.world.turn(), &mut reopened.dir, &reopened.config, end);
+        reopened.log.log_start_offset()
+    };
+    assert_eq!((start_after(0), start_after(2_001)), (0, 9));
+}

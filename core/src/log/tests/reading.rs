@@ -9,7 +9,7 @@ use super::{
     world::{World, batch},
 };
 use crate::{
-    config::TopicConfig,
+    config::{TopicConfig, value::Limit},
     effect::{Effect, Input},
     error::ErrorCode,
     ids::*,
@@ -65,6 +65,15 @@ impl Shelf {
             }
             self.dir.issue(turn);
         }
+    }
+
+    /// Lets time pass, and go what is too old then.
+    fn retain_after(&mut self, millis: u64) {
+        self.settle();
+        self.world.pass(millis);
+        let end = self.log.log_end_offset();
+        self.log.retain(&mut self.world.turn(), &mut self.dir, &self.config, end);
+        self.settle();
     }
 
     /// Everything that is committed leaves memory.
@@ -222,6 +231,28 @@ fn with_jitter_segments_end_at_ages_of_their_own() {
     let bases: Vec<_> = shelf.log.segments().map(|segment| segment.base_offset()).collect();
     let ages: Vec<_> = bases.windows(2).map(|pair| pair[1] - pair[0] - 1).collect();
     assert!(ages.iter().all(|age| (31..=50).contains(age)) && ages.iter().any(|age| *age != ages[0]), "{ages:?}");
+}
+
+#[test]
+fn records_without_a_time_are_as_old_as_the_last_append() {
+    let mut shelf = Shelf::new(TopicConfig { retention: Limit(Some(4_000)), ..config(1_000) });
+    shelf.world.pass(5_000);
+    shelf.append(batch(1, 10, Timestamp::NONE)).unwrap();
+    shelf.retain_after(4_000);
+    assert_eq!(shelf.log.log_start_offset(), 0);
+    shelf.retain_after(1);
+    assert_eq!(shelf.log.log_start_offset(), 1);
+}
+
+#[test]
+fn the_bytes_of_deleted_records_go_in_time_though_nothing_more_is_written() {
+    let mut shelf = Shelf::new(TopicConfig { retention: Limit(Some(4_000)), ..config(1_000) });
+    shelf.append(batch(1, 10, Timestamp(START))).unwrap();
+    shelf.settle();
+    shelf.log.raise_start(&mut shelf.world.turn(), &mut shelf.dir, 1);
+    shelf.retain_after(5_000);
+    shelf.retain_after(0);
+    assert_eq!(shelf.log.size(), 0);
 }
 
 #[test]

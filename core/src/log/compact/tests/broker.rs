@@ -39,6 +39,7 @@ impl Broker {
     /// As the disk has it.
     pub fn reopened(&self) -> Self {
         let mut world = World::on(self.world.disk.clone(), 5);
+        world.now = self.world.now;
         let logs = |_| vec![OpenLog { id: ID, topic: "t".to_owned() }];
         let mut opened = world.open(logs).expect("power is there").expect("it opens");
         Self { world, dir: opened.dir, log: opened.logs.remove(0), config: self.config.clone() }
