@@ -122,7 +122,7 @@ impl Producer {
             .collect();
         let bytes = records.iter().map(|(_, record)| record.size_max()).sum::<u64>();
         if self.arrivals.bytes() > 0 && self.arrivals.bytes() + bytes > options.producer.buffer_bytes {
-            self.transactions.on_refused(&ClientError::Full);
+            self.on_not_taken();
             return turn.answer(call, Err(ClientError::Full));
         }
         self.unanswered.insert(call, records.len() as u32);

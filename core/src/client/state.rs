@@ -33,6 +33,9 @@ impl State {
     pub fn on_ask(&mut self, turn: &mut Turn<'_>, id: CallId, question: Question) {
         let is_full = self.unanswered() >= turn.options.calls_max;
         if let Err(why) = question.check().and(if is_full { Err(ClientError::Full) } else { Ok(()) }) {
+            if matches!(question, Question::Produce(_) | Question::SendOffsetsToTransaction { .. }) {
+                self.producer.on_not_taken();
+            }
             return turn.answer(id, Err(why));
         }
         let time = match question {

@@ -5,5 +5,5 @@ mod hostile;
 mod metadata;
 mod produce;
 mod questions;
-mod stage;
+pub(super) mod stage;
 mod transactions;

@@ -11,7 +11,13 @@ use super::{
     },
     offsets::{CommittedOffset, Committing},
 };
-use crate::{error::ErrorCode, ids::*, record::internal::OffsetsRecord, sorted::SortedSet, time::Now};
+use crate::{
+    error::ErrorCode,
+    ids::*,
+    record::internal::OffsetsRecord,
+    sorted::{SortedMap, SortedSet},
+    time::Now,
+};
 
 /// Members of one group, at most (G08).
 const MEMBERS_MAX: usize = 10_000;
@@ -100,7 +106,9 @@ impl Coordinator {
         leaving: &[Leaving],
     ) -> Option<Vec<Result<(), ErrorCode>>> {
         let group = self.recorded().consumers().get(id)?;
-        let found: Vec<_> = leaving.iter().map(|leaving| dismissed(group, leaving)).collect();
+        let statics = group.members.iter().filter_map(|(id, member)| Some((member.metadata.instance_id.as_ref()?, id)));
+        let instances: SortedMap<&Arc<str>, &MemberId> = statics.collect();
+        let found: Vec<_> = leaving.iter().map(|leaving| dismissed((group, &instances), leaving)).collect();
         let gone: SortedSet<MemberId> = found.iter().flatten().cloned().collect();
         let gone: Vec<MemberId> = gone.iter().cloned().collect();
         if !gone.is_empty() {
@@ -184,10 +192,13 @@ impl Coordinator {
 
 /// # Errors
 /// `UnknownMemberId`; `FencedInstanceId` where the instance is another member.
-fn dismissed(group: &ConsumerGroup, leaving: &Leaving) -> Result<MemberId, ErrorCode> {
+fn dismissed(
+    (group, instances): (&ConsumerGroup, &SortedMap<&Arc<str>, &MemberId>),
+    leaving: &Leaving,
+) -> Result<MemberId, ErrorCode> {
     let named = leaving.member.as_ref();
     let found = match &leaving.instance {
-        Some(instance) => group.instance(instance),
+        Some(instance) => instances.get(&instance).copied(),
         None => named.filter(|member| group.members.contains_key(*member)),
     };
     match found {

@@ -4,7 +4,7 @@
 //! - Tells up to where groups have read, of the partitions that are named or of all where none are. What is not committed is
 //!   not told.
 //! - An offset that nobody committed is -1 and no error, of a group that is not there too: clients begin then where they like.
-//! - An offset that was committed for an earlier topic of the same name is not told.
+//! - An offset that was committed for an earlier topic of the same name is not told, unless it came with a retention time.
 //! - Who wants stable offsets is told UNSTABLE_OFFSET_COMMIT of one that an open transaction may change, and asks again.
 //!
 //! Versions

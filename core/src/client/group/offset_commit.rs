@@ -14,6 +14,7 @@ use crate::{
         question::{GroupMember, PartitionOffset},
     },
     effect::Frame,
+    error::ErrorCode,
 };
 
 pub(in crate::client) fn request(
@@ -49,17 +50,47 @@ pub(in crate::client) fn request(
 /// The first error of any.
 pub(in crate::client) fn read(answer: &Answer, offsets: &[PartitionOffset]) -> Result<(), ClientError> {
     let told: OffsetCommitResponse = answer.decode()?;
-    let mut count = 0;
+    let (mut count, mut missing) = (0, Ok(()));
     for topic in &told.topics {
         for partition in &topic.partitions {
             if !offsets.iter().any(|offset| offset.is(&topic.name, partition.partition_index)) {
                 return Err(answer.bad());
             }
-            if let Some(error) = ClientError::from_answer(partition.error_code, None) {
-                return Err(error);
+            match ClientError::from_answer(partition.error_code, None) {
+                // It says nothing of the others, and is told only where all of those are kept.
+                Some(error) if error.code() == Some(ErrorCode::UnknownTopicOrPartition) => missing = Err(error),
+                Some(error) => return Err(error),
+                None => {}
             }
             count += 1;
         }
     }
-    if count == offsets.len() { Ok(()) } else { Err(answer.bad()) }
+    if count == offsets.len() { missing } else { Err(answer.bad()) }
+}
+
+#[cfg(test)]
+mod tests {
+    use kafka_wire::offset_commit_response::{OffsetCommitResponsePartition, OffsetCommitResponseTopic};
+
+    use super::*;
+    use crate::{client::tests::stage::encoded, wire::Api};
+
+    fn read_of(errors: [i16; 2]) -> Option<ErrorCode> {
+        let (mut told, mut offsets) = (OffsetCommitResponse::default(), Vec::new());
+        for (name, error) in ["gone", "there"].into_iter().zip(errors) {
+            let (mut topic, mut row) = (OffsetCommitResponseTopic::default(), OffsetCommitResponsePartition::default());
+            row.error_code = error;
+            (topic.name, topic.partitions) = (name.into(), vec![row]);
+            told.topics.push(topic);
+            let (topic, metadata) = (name.to_owned(), String::new());
+            offsets.push(PartitionOffset { topic, partition: 0, offset: 1, leader_epoch: None, metadata });
+        }
+        read(&Answer { api: Api::OffsetCommit, version: 9, body: encoded(&told, 9) }, &offsets).err()?.code()
+    }
+
+    #[test]
+    fn a_topic_that_is_gone_hides_no_other_error() {
+        let (gone, moved) = (ErrorCode::UnknownTopicOrPartition, ErrorCode::NotCoordinator);
+        assert_eq!((read_of([gone.code(), moved.code()]), read_of([gone.code(), 0])), (Some(moved), Some(gone)));
+    }
 }

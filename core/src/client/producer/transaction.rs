@@ -166,6 +166,13 @@ impl Producer {
         turn.answer(call, begun);
     }
 
+    /// Records or offsets were not taken at all. To send them again does not help, whatever was in the way.
+    pub fn on_not_taken(&mut self) {
+        if matches!(self.transactions.stage, Stage::Open) {
+            self.transactions.on_refused(&ErrorCode::TransactionAbortable.into());
+        }
+    }
+
     pub fn on_transaction_step(&mut self, turn: &mut Turn<'_>, call: CallId, step: Step) {
         if turn.options.producer.transactional_id.is_empty() {
             return turn.answer(call, Err(ClientError::Invalid("there is no transactional.id")));
@@ -329,8 +336,11 @@ impl Producer {
     fn finish_step(&mut self, turn: &mut Turn<'_>, result: Result<(), ClientError>) {
         let Some(Asked { call, step, .. }) = self.transactions.steps.pop_front() else { return };
         (self.transactions.failures, self.has_moved) = (0, true);
-        if let (Step::Init | Step::End { .. }, Ok(())) = (step, &result) {
-            self.transactions.stage = Stage::Ready;
+        match (step, &result, &self.transactions.stage) {
+            (Step::Init | Step::End { .. }, Ok(()), _) => self.transactions.stage = Stage::Ready,
+            // Its caller may send them again, but not once the commit waits behind them.
+            (Step::Offsets { .. }, Err(why), Stage::Ending { .. }) => self.transactions.on_refused(why),
+            _ => {}
         }
         turn.answer(call, result.map(|()| Reply::Transaction));
     }

@@ -5,9 +5,10 @@ use kafka_wire::EndTxnRequest;
 use super::{questions::*, stage::*};
 use crate::{
     client::{
-        ClientCall, ClientError, Question, Reply,
+        ClientCall, ClientError, ClientOptions, Question, Reply,
         question::{GroupMember, PartitionOffset},
     },
+    config::ProducerConfig,
     effect::Input,
     error::ErrorCode,
     ids::BrokerId,
@@ -155,6 +156,31 @@ fn a_record_that_never_got_into_a_batch_is_missed_too() {
     assert_eq!(stage.answer_to(COMMIT), Err(refused));
     assert_eq!(stage.answer_to(ABORT), Ok(Reply::Transaction));
     assert_eq!(ends(&stage), [false]);
+}
+
+#[test]
+fn a_commit_does_not_go_without_the_offsets_that_it_waited_for() {
+    let mut stage = begun();
+    stage.script.next(Api::TxnOffsetCommit, Reaction::Error(ErrorCode::CoordinatorLoadInProgress));
+    stage.script.next(Api::TxnOffsetCommit, Reaction::Error(ErrorCode::NotCoordinator));
+    stage.ask(offsets());
+    assert_eq!(stage.answer_to(COMMIT), Err(ErrorCode::NotCoordinator.into()));
+    assert_eq!(ends(&stage), [false; 0]);
+}
+
+#[test]
+fn records_for_which_there_was_no_room_are_missed_too() {
+    let configs = [("linger.ms", "0"), ("transactional.id", "mover")];
+    let options = ClientOptions { calls_max: 1, ..ClientOptions::new(vec![address(1)]) };
+    let producer = ProducerConfig::with(&configs, options.request_timeout).unwrap();
+    let mut stage = Stage::with_options(Script::default(), ClientOptions { producer, ..options });
+    stage.answer_to(Question::InitTransactions).unwrap();
+    stage.answer_to(Question::BeginTransaction).unwrap();
+    stage.script.next(Api::Produce, Reaction::Close);
+    let sent = stage.ask(Question::Produce(records(&["a"])));
+    assert_eq!(stage.answer_to(Question::Produce(records(&["b"]))), Err(ClientError::Full));
+    stage.until_answered(sent).unwrap();
+    assert_eq!(stage.answer_to(COMMIT), Err(ErrorCode::TransactionAbortable.into()));
 }
 
 #[test]

@@ -30,6 +30,7 @@ export const codesZhHans: Record<keyof typeof codesEn, Message> = {
   'invariant.G1': '在一个组的一次分配中，每个分区最多属于一个成员。',
   'invariant.G2': '成员留在组内期间，其纪元只增不减。',
   'invariant.G4': '目标分配让每个被订阅的分区恰好出现一次。',
+  'invariant.G5': '被接受的位移提交是持久的、属于当前这一代，之后的协调者不会再告知比它更早的位移。',
   'invariant.G7': '只要组还有成员、正在再均衡，或清空还不到保留时间，它的位移就不会过期。',
   'invariant.G8': '协调者只依据已加载的状态应答，而该状态等于对已提交日志的重放。',
   'invariant.S1':
