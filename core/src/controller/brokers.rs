@@ -92,7 +92,8 @@ impl<A> Controller<A> {
         };
         let broker_epoch = broker.epoch;
         let mut draft = self.draft();
-        draft.take_from_partitions(id, |_, _| false);
+        // No partition waits for one that is declared gone.
+        draft.take_from_partitions(id, |_, _| true);
         draft.push(MetadataRecord::UnregisterBroker(UnregisterBrokerRecord { broker_id: id, broker_epoch }));
         let decision = draft.decision(Ok(()));
         self.heartbeats.forget(id);

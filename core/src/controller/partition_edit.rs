@@ -143,6 +143,8 @@ impl PartitionEdit {
         }
         let mut eligible: SortedSet<_> = self.eligible.iter().chain(&self.current.in_sync).copied().collect();
         eligible.retain(|replica| !self.in_sync.contains(replica) && self.lost != Some(*replica));
+        // Differs from Kafka. Who is reassigned away deletes its log, and would lead with nothing if it were brought back.
+        eligible.retain(|replica| self.replicas.contains(replica));
         self.eligible = eligible.into_iter().collect();
     }
 

@@ -116,8 +116,8 @@ fn retargeted(mut edit: PartitionEdit, target: &[BrokerId]) -> PartitionEdit {
         let rest: SortedSet<_> = some.iter().filter(|replica| !others.contains(replica)).copied().collect();
         rest.into_iter().collect()
     };
-    let current = edit.current().replicas.clone();
-    let (removing, adding) = (without(&current, target), without(target, &current));
+    // What an earlier reassignment brought is still being added: a cancel takes it away.
+    let (removing, adding) = (without(&edit.current().replicas, target), without(target, &original(&edit)));
     edit.replicas = target.iter().chain(&removing).copied().collect();
     // Kafka leaves the lists of an earlier reassignment where these are empty, and so takes away what was asked to stay.
     (edit.removing, edit.adding) = (removing, adding);

@@ -138,6 +138,18 @@ fn an_unregistered_broker_is_forgotten_and_in_no_set() {
 }
 
 #[test]
+fn no_partition_waits_for_an_unregistered_broker() {
+    let mut cluster = Cluster::of(2);
+    let topic = cluster.assigned("t", &[&[1, 2]]);
+    cluster.set(ConfigResource::topic("t"), "min.insync.replicas", "2").unwrap();
+    cluster.fence(2);
+    assert_eq!(cluster.state(topic, 0), (Some(1), vec![1], vec![2]));
+    let decision = cluster.controller.unregister_broker(BrokerId(2));
+    cluster.carry_out(decision).1.unwrap();
+    assert_eq!(cluster.state(topic, 0), (Some(1), vec![1], vec![]));
+}
+
+#[test]
 fn an_offline_directory_takes_its_replicas_out_of_sync() {
     let mut cluster = Cluster::new();
     let two = vec![DirectoryId(uuid(11)), DirectoryId(uuid(12))];

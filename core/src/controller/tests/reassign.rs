@@ -64,6 +64,29 @@ fn a_reassignment_is_taken_back() {
 }
 
 #[test]
+fn one_that_is_asked_for_twice_is_taken_back_all_the_same() {
+    let mut cluster = Cluster::of(3);
+    let topic = cluster.assigned("t", &[&[1, 3]]);
+    for replicas in [Some(&[1, 2][..]), Some(&[1, 2]), None] {
+        reassign(&mut cluster, replicas).unwrap();
+    }
+    assert_eq!(cluster.partition(topic, 0).replicas, ids(&[1, 3]));
+}
+
+/// R2: it has deleted its log.
+#[test]
+fn a_replica_that_was_moved_away_is_eligible_for_nothing() {
+    let mut cluster = Cluster::of(2);
+    let topic = cluster.assigned("t", &[&[1, 2]]);
+    cluster.set(ConfigResource::topic("t"), "min.insync.replicas", "2").unwrap();
+    reassign(&mut cluster, Some(&[1])).unwrap();
+    assert_eq!(cluster.state(topic, 0), (Some(1), vec![1], vec![]));
+    cluster.fence(1);
+    reassign(&mut cluster, Some(&[1, 2])).unwrap();
+    assert_eq!(cluster.state(topic, 0), (None, vec![], vec![1]));
+}
+
+#[test]
 fn what_cannot_be_reassigned_is_refused() {
     let mut cluster = Cluster::of(2);
     cluster.assigned("t", &[&[1]]);
