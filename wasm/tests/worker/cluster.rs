@@ -161,7 +161,8 @@ async fn a_database_that_vanished_is_not_gone_on_with() {
     let databases = all_database_names("vanished");
     delete_all(&databases).await.expect("they close for us");
     let told = refused(cluster.produce(records("t", 0, &["two"]), None).await);
-    assert!(["KAFKA_STORAGE_ERROR", "LEADER_NOT_AVAILABLE"].contains(&told), "{told}");
+    // A checkpoint may have found it out first.
+    assert!(["KAFKA_STORAGE_ERROR", "LEADER_NOT_AVAILABLE", "gone"].contains(&told), "{told}");
     assert_eq!(refused(cluster.topics().await), "gone");
     let status = cluster.status().await.expect("a status");
     assert_eq!(text(&get(&status, "state")), "offline");

@@ -270,7 +270,7 @@ describe.each(BROWSERS)('in %s', (browserName, startBrowser) => {
        return [5, 6].includes(ends[0]) && ends[1] === 5 && ends[2] === 5;`,
     );
     await order({ panic: true });
-    await tab.look(`void ottla.cluster.createTopic({ name: 'late' }).catch(() => {})`);
+    await tab.look(`void ottla.cluster?.createTopic({ name: 'late' }).catch(() => {})`);
     await isFitForAll('crashed-twice', '.alarm', ['stopped at a bug, twice', '两次因程序错误停止']);
     await tab.click('button', 'Start again');
     await tab.show('topics');
