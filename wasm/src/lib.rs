@@ -76,7 +76,7 @@ impl LiveBroker {
     }
 }
 
-/// A cluster that runs here.
+/// A cluster that runs here. Numbers come as any value: as numbers they would be cut to size on their way, and `undefined` be 0.
 #[wasm_bindgen]
 pub struct LiveCluster(Cluster);
 
@@ -122,9 +122,9 @@ impl LiveCluster {
     }
 
     #[wasm_bindgen(js_name = deleteRecords)]
-    pub fn delete_records(&self, topic: String, partition: i32, before: i64) -> Promise {
+    pub fn delete_records(&self, topic: String, partition: JsValue, before: JsValue) -> Promise {
         let cluster = self.0.clone();
-        promise(async move { cluster.delete_records(topic, partition, before).await })
+        promise(async move { cluster.delete_records(topic, from_js(partition)?, from_js(before)?).await })
     }
 
     pub fn produce(&self, request: JsValue, signal: Option<AbortSignal>) -> Promise {
@@ -137,9 +137,9 @@ impl LiveCluster {
         promise(async move { cluster.fetch(request, signal).await })
     }
 
-    pub fn offset(&self, topic: String, partition: i32, at: JsValue) -> Promise {
+    pub fn offset(&self, topic: String, partition: JsValue, at: JsValue) -> Promise {
         let cluster = self.0.clone();
-        promise(async move { cluster.offset(topic, partition, at).await })
+        promise(async move { cluster.offset(topic, from_js(partition)?, at).await })
     }
 
     pub fn status(&self) -> Promise {
@@ -154,15 +154,15 @@ impl LiveCluster {
     }
 
     /// The newest records of the metadata log as that broker has it.
-    pub fn metadata(&self, broker: i32) -> Promise {
+    pub fn metadata(&self, broker: JsValue) -> Promise {
         let cluster = self.0.clone();
-        promise(async move { cluster.metadata(broker).await })
+        promise(async move { cluster.metadata(from_js(broker)?).await })
     }
 
     /// A broker's events from number `after` on, a bounded number of them at once.
-    pub fn trace(&self, broker: i32, after: u64) -> Promise {
+    pub fn trace(&self, broker: JsValue, after: JsValue) -> Promise {
         let cluster = self.0.clone();
-        promise(async move { cluster.trace(broker, after).await })
+        promise(async move { cluster.trace(from_js(broker)?, from_js(after)?).await })
     }
 
     /// Gives `sink` every file of each broker's log dir as they stand at one moment.
@@ -185,44 +185,44 @@ impl LiveCluster {
     }
 
     /// Gives a `LiveConnection`.
-    pub fn connect(&self, broker: Option<i32>) -> Promise {
+    pub fn connect(&self, broker: JsValue) -> Promise {
         let cluster = self.0.clone();
-        promise(async move { Ok(LiveConnection(Rc::new(cluster.connect(broker).await?)).into()) })
+        promise(async move { Ok(LiveConnection(Rc::new(cluster.connect(from_js(broker)?).await?)).into()) })
     }
 
     #[wasm_bindgen(js_name = killBroker)]
-    pub fn kill_broker(&self, broker: i32) -> Result<(), JsValue> {
-        Ok(self.0.kill_broker(broker)?)
+    pub fn kill_broker(&self, broker: JsValue) -> Result<(), JsValue> {
+        Ok(self.0.kill_broker(from_js(broker)?)?)
     }
 
     #[wasm_bindgen(js_name = stopBroker)]
-    pub fn stop_broker(&self, broker: i32) -> Promise {
+    pub fn stop_broker(&self, broker: JsValue) -> Promise {
         let cluster = self.0.clone();
-        promise(async move { cluster.stop_broker(broker).await })
+        promise(async move { cluster.stop_broker(from_js(broker)?).await })
     }
 
     #[wasm_bindgen(js_name = startBroker)]
-    pub fn start_broker(&self, broker: i32) -> Promise {
+    pub fn start_broker(&self, broker: JsValue) -> Promise {
         let cluster = self.0.clone();
-        promise(async move { cluster.start_broker(broker).await.map(|()| JsValue::UNDEFINED) })
+        promise(async move { cluster.start_broker(from_js(broker)?).await.map(|()| JsValue::UNDEFINED) })
     }
 
     /// From one broker to another nothing gets through, or everything again.
     #[wasm_bindgen(js_name = cutLink)]
-    pub fn cut_link(&self, from: i32, to: i32, is_cut: bool) -> Result<(), JsValue> {
-        Ok(self.0.cut_link(from, to, is_cut)?)
+    pub fn cut_link(&self, from: JsValue, to: JsValue, is_cut: bool) -> Result<(), JsValue> {
+        Ok(self.0.cut_link(from_js(from)?, from_js(to)?, is_cut)?)
     }
 
     /// What one broker sends another comes so many milliseconds late.
     #[wasm_bindgen(js_name = delayLink)]
-    pub fn delay_link(&self, from: i32, to: i32, millis: u32) -> Result<(), JsValue> {
-        Ok(self.0.delay_link(from, to, millis)?)
+    pub fn delay_link(&self, from: JsValue, to: JsValue, millis: JsValue) -> Result<(), JsValue> {
+        Ok(self.0.delay_link(from_js(from)?, from_js(to)?, from_js(millis)?)?)
     }
 
     /// `changes`: what is to be another in its `BrokerTroubles`.
-    pub fn trouble(&self, broker: i32, changes: JsValue) -> Promise {
+    pub fn trouble(&self, broker: JsValue, changes: JsValue) -> Promise {
         let cluster = self.0.clone();
-        promise(async move { cluster.trouble(broker, changes).await })
+        promise(async move { cluster.trouble(from_js(broker)?, changes).await })
     }
 
     /// Opens log dirs that are offline again.
@@ -272,8 +272,8 @@ impl LiveConnection {
 pub struct LiveImport(Rc<Import>);
 
 #[wasm_bindgen(js_name = beginImport)]
-pub fn begin_import(name: String, brokers: u16, replace: bool) -> Promise {
-    promise(async move { Ok(LiveImport(Rc::new(Import::begin(&name, brokers, replace).await?)).into()) })
+pub fn begin_import(options: JsValue, brokers: u16, replace: bool) -> Promise {
+    promise(async move { Ok(LiveImport(Rc::new(Import::begin(&from_js(options)?, brokers, replace).await?)).into()) })
 }
 
 #[wasm_bindgen]

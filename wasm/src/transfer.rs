@@ -12,7 +12,7 @@ use ottla_core::{
 use ottla_js::error::Refusal;
 
 use crate::{
-    cluster::{SIZES, all_database_names, check_cluster_name, database_names, delete_all, lock},
+    cluster::{SIZES, StartOptions, all_database_names, database_names, delete_all, lock},
     idb::{Durability, IdbStorage},
     lock::WebLock,
 };
@@ -50,15 +50,17 @@ struct State {
 }
 
 impl Import {
-    /// `brokers`: how many the cluster had.
+    /// `options`: what it will be started with; `brokers`: how many the cluster had.
     ///
     /// # Errors
     /// `exists` where a cluster of the name has records and `replace` is not said; `in-use`.
-    pub async fn begin(name: &str, brokers: u16, replace: bool) -> Result<Self, Refusal> {
-        check_cluster_name(name)?;
+    pub async fn begin(options: &StartOptions, brokers: u16, replace: bool) -> Result<Self, Refusal> {
+        options.check()?;
+        let name = &options.name;
         if !SIZES.contains(&brokers) {
             return Err(bad_file(format!("it has {brokers} brokers")));
         }
+        options.check_size(brokers)?;
         let lock = lock(name).await?;
         let before = all_database_names(name);
         if !replace {

@@ -59,7 +59,7 @@ pub(super) async fn open(options: &StartOptions) -> Result<Opened, Refusal> {
     match options.open {
         Open::Exclusive => {
             let lock = lock(&name).await?;
-            let brokers = check_size(options, size_of(&name).await?)?.unwrap_or(options.brokers.unwrap_or(BROKERS));
+            let brokers = options.check_size(size_of(&name).await?.or(options.brokers).unwrap_or(BROKERS))?;
             let storages = open_all(&database_names(&name, brokers), durability).await?;
             Ok(Opened { name, storages, lock: Some(lock) })
         }
@@ -96,15 +96,6 @@ pub async fn size_of(name: &str) -> Result<Option<u16>, Refusal> {
     trouble.map_or(Ok(None), |why| Err(Refusal::of_opening(why)))
 }
 
-fn check_size(options: &StartOptions, found: Option<u16>) -> Result<Option<u16>, Refusal> {
-    match (found, options.brokers) {
-        (Some(found), Some(asked)) if found != asked => {
-            Err(Refusal::invalid(format!("`{}` was made with {found} brokers, not with {asked}", options.name)))
-        }
-        _ => Ok(found),
-    }
-}
-
 async fn open_all(databases: &[String], durability: Durability) -> Result<Vec<Result<PageStorage, Refusal>>, Refusal> {
     try_join_all(databases.iter().map(|database| let_go(database))).await?;
     let opened = IdbStorage::open_all(databases, durability).await.map_err(Refusal::of_opening)?;
@@ -133,7 +124,7 @@ async fn fill_all(databases: &[String], sources: &[MemoryStorage]) -> Result<(),
 async fn snapshot(options: &StartOptions) -> Result<Vec<MemoryStorage>, Refusal> {
     let name = &options.name;
     let missing = || Refusal::new("cannot-open", format!("there is no cluster `{name}`"));
-    let brokers = check_size(options, size_of(name).await?)?.ok_or_else(missing)?;
+    let brokers = options.check_size(size_of(name).await?.ok_or_else(missing)?)?;
     let databases = database_names(name, brokers);
     let sources = databases.iter().map(|name| IdbStorage::open_existing(name, Durability::Relaxed));
     let sources = try_join_all(sources).await.map_err(Refusal::of_opening)?;

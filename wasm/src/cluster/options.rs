@@ -86,6 +86,16 @@ impl StartOptions {
         self.broker_config(BROKERS).map(|_| ())
     }
 
+    /// Whether they fit a cluster that was made with so many brokers.
+    pub fn check_size(&self, found: u16) -> Result<u16, Refusal> {
+        match self.brokers {
+            Some(asked) if asked != found => {
+                Err(Refusal::invalid(format!("`{}` was made with {found} brokers, not with {asked}", self.name)))
+            }
+            _ => Ok(found),
+        }
+    }
+
     pub fn broker_config(&self, brokers: u16) -> Result<BrokerConfig, Refusal> {
         // All brokers of a tab die together: what is acknowledged is in storage. A topic lies on all of them.
         let replication_factor_default = i32::from(brokers);

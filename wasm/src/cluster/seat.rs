@@ -141,6 +141,11 @@ impl Seat {
         if let Ok(figures) = told::<Figures>(self.ask(Question::Figures)).await {
             self.see(self.events_before.get() + figures.events as u64);
             self.figures.replace(figures);
+        } else if let figures = &mut *self.figures.borrow_mut()
+            && figures.log_dir == "read-only"
+        {
+            // It would never hear that there is room again, and the others are not to wait for that.
+            (figures.log_dir, figures.why) = ("online".to_owned(), None);
         }
         self.figures.borrow().clone()
     }

@@ -68,21 +68,22 @@ async function pack(files: Gathered[]): Promise<Blob> {
 }
 
 /**
- * Reads the file twice: what is wrong with it as a whole is found before anything is changed. `start` opens what was
- * imported; where it cannot be opened, nothing of it stays.
+ * Reads the file twice: what is wrong with it as a whole, or with the options, is found before anything is changed. `start` opens
+ * what was imported; where it cannot be opened, nothing of it stays.
  */
 export async function importCluster(
   native: Native,
   file: unknown,
   replace: boolean,
   options: unknown,
-  start: () => Promise<unknown>,
+  { start, signal }: { start: () => Promise<unknown>; signal: AbortSignal },
 ): Promise<void> {
   if (!(file instanceof Blob)) throw badFile('an import takes a Blob');
   const { name = 'default', storage = 'indexeddb' } = (options ?? {}) as { name?: string; storage?: string };
   if (storage !== 'indexeddb') throw { code: 'no-storage', retriable: false, detail: 'an import needs IndexedDB' };
   const about = await check(native, file);
-  const importing = await native.beginImport(name, about.brokers, replace);
+  signal.throwIfAborted();
+  const importing = await native.beginImport({ ...(options ?? {}), workers: 'one' }, about.brokers, replace);
   try {
     for await (const { header, body } of entries(file)) {
       if (header.name === ABOUT) {
@@ -157,11 +158,12 @@ function readAbout(name: string, size: number, text: string): About {
 }
 
 /** Whose file it is, and its name in that log dir. */
-function placeOf({ format }: About, path: string): { broker: number; name: string } {
+function placeOf({ format, brokers }: About, path: string): { broker: number; name: string } {
   if (format === 1) return { broker: 1, name: path };
   const found = /^broker-(\d{1,3})\/(.+)$/s.exec(path);
-  if (!found) throw badFile(`'${path}' is of no broker`);
-  return { broker: Number(found[1]), name: found[2]! };
+  const broker = Number(found?.[1]);
+  if (!found || broker < 1 || broker > brokers) throw badFile(`'${path}' is of no broker`);
+  return { broker, name: found[2]! };
 }
 
 async function* entries(file: Blob) {

@@ -5,7 +5,7 @@ import type { About } from './protocol.js';
 
 export interface Native {
   startCluster(options: unknown, listener: Listener): Promise<NativeCluster>;
-  beginImport(name: string, brokers: number, replace: boolean): Promise<NativeImport>;
+  beginImport(options: unknown, brokers: number, replace: boolean): Promise<NativeImport>;
   checkFileName(name: string): void;
   /** A broker of a cluster that another engine has. */
   startBroker(options: unknown, place: unknown, port: unknown, listener: Listener): Promise<NativeBroker>;

@@ -29,6 +29,10 @@ export class ServedClients {
       : client.producer.transact(String(transaction));
   }
 
+  endAll(): void {
+    for (const number of [...this.#clients.keys()]) this.end(number);
+  }
+
   end(number: unknown): void {
     const client = this.#clients.get(number as number);
     this.#clients.delete(number as number);

@@ -39,6 +39,8 @@ type OwnCallName =
   | 'read'
   | 'closeConnection';
 
+const ENDED = { code: 'closed', retriable: false, detail: 'the cluster has ended' };
+
 class Serving {
   #nativeLabs: NativeLabs | undefined;
   #cluster: NativeCluster | undefined;
@@ -48,6 +50,8 @@ class Serving {
   readonly #clients = new ServedClients();
   readonly #connections = new Map<number, NativeConnection>();
   readonly #cancelling = new Map<number, AbortController>();
+  /** Beside a page no Worker ends with it, so that what is under way has to see it. */
+  readonly #killing = new AbortController();
   #nextConnection = 1;
   readonly workers: BrokerWorkers;
 
@@ -78,11 +82,13 @@ class Serving {
   }
 
   kill(): void {
+    this.#killing.abort(ENDED);
+    this.#clients.endAll();
     this.#cluster?.kill();
     this.#cluster = undefined;
   }
 
-  // Each argument is checked by the engine itself, which takes any value.
+  // Arguments are checked by the engine itself.
   async #answer(id: number, call: CallName, args: unknown[]): Promise<unknown> {
     const progress = (done: number, total: number) => this.tell({ id, done, total });
     if (isLabCall(call)) return this.#labs.answer(call, args, progress);
@@ -96,7 +102,8 @@ class Serving {
         return this.#start(args[0], progress);
       case 'import': {
         const [file, replace, options] = args;
-        await importCluster(loaded(this.native), file, replace === true, options, () => this.#start(options, progress));
+        const then = { start: () => this.#start(options, progress), signal: this.#killing.signal };
+        await importCluster(loaded(this.native), file, replace === true, options, then);
         return this.#running().about();
       }
       case 'openBroker':
@@ -190,7 +197,8 @@ class Serving {
     } finally {
       workers?.letGo();
     }
-    return this.#cluster.about();
+    if (this.#killing.signal.aborted) this.kill();
+    return this.#running().about();
   }
 
   async #connect(cluster: NativeCluster, broker: number | undefined): Promise<number> {
@@ -212,7 +220,7 @@ class Serving {
   }
 
   #running(): NativeCluster {
-    if (!this.#cluster) throw { code: 'closed', retriable: false, detail: 'the cluster has ended' };
+    if (!this.#cluster) throw ENDED;
     return this.#cluster;
   }
 

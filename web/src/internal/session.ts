@@ -144,7 +144,8 @@ export class Session extends Changing {
     const name = this.cluster?.name ?? this.options.name;
     try {
       await this.#end();
-      await this.door.delete(name);
+      // What is stored under its name is another cluster's.
+      if (this.options.storage !== 'memory') await this.door.delete(name);
       this.#wanted = undefined;
       this.select(undefined);
       this.#enter({ at: 'deleted' });
@@ -168,9 +169,11 @@ export class Session extends Changing {
     }
   }
 
-  /** Replaces the cluster by the file's. A file that is refused leaves the cluster as it was. */
+  /** Replaces the cluster by the file's. What is no whole export leaves the cluster as it was. */
   async import(file: Blob): Promise<void> {
     if (this.job) return;
+    // The engine would refuse it too, but only after what is in memory has ended.
+    if (this.options.storage === 'memory') return this.notices.failed({ code: 'no-storage' });
     this.#work({ kind: 'import', done: 0, total: file.size });
     const name = this.cluster?.name;
     try {

@@ -80,4 +80,65 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
       return { had, wrong, after: await refusal(consumer.connect()) };`);
     expect(found).toEqual({ had: ['a', 'b', 'b', 'c'], wrong: 'INVALID_CONFIG', after: 'closed' });
   });
+
+  test('who disconnects in the middle of a loop commits what it has read, and no more', async () => {
+    const found = await tab.look(`${OPEN}
+      await producer.send({ topic: 't', messages: ['a', 'b', 'c', 'd'].map(value => ({ value, partition: 0 })) });
+      const consumer = kafka.consumer({ groupId: 'g' });
+      await consumer.subscribe({ topics: ['t'], fromBeginning: true });
+      const had = [];
+      for await (const { message } of consumer) {
+        had.push(text(message.value));
+        if (had.length === 2) await consumer.disconnect();
+      }
+      const [{ offset }] = await admin.fetchOffsets({ groupId: 'g', partitions: [{ topic: 't', partition: 0 }] });
+      await cluster.stop();
+      return { had, committed: Number(offset) };`);
+    expect(found).toEqual({ had: ['a', 'b'], committed: 1 });
+  });
+
+  test('flush and disconnect wait for what was sent just before them', async () => {
+    const found = await tab.look(`${OPEN}
+      const slow = kafka.producer({ config: { 'linger.ms': '60000' } });
+      await slow.connect();
+      const kept = [];
+      for (const end of ['flush', 'disconnect']) {
+        void slow.send({ topic: 't', messages: [{ value: end, partition: 0 }] });
+        await slow[end]();
+        kept.push(await values(cluster, 't', 0));
+      }
+      await cluster.stop();
+      return kept;`);
+    expect(found).toEqual([['flush'], ['flush', 'disconnect']]);
+  });
+
+  test('a number that is none is refused, and not taken for another', async () => {
+    const found = await tab.look(`${OPEN}
+      await producer.send({ topic: 't', messages: [{ value: 'a', partition: 0 }] });
+      const told = [];
+      for (const [partition, before] of [[undefined, 1n], [0.9, 1n], [2 ** 32, 1n], [0, 2n ** 64n - 1n]]) {
+        told.push(await refusal(cluster.deleteRecords('t', partition, before)));
+      }
+      const kept = await values(cluster, 't', 0);
+      await cluster.stop();
+      return { told: [...new Set(told)], kept };`);
+    expect(found).toEqual({ told: ['INVALID_REQUEST'], kept: ['a'] });
+  });
+
+  test('an import whose options are refused replaces nothing', async () => {
+    const found = await tab.look(`${PRELUDE}
+      const before = await Cluster.start({ name: 'kept' });
+      const file = await before.export();
+      await before.createTopic({ name: 'later' });
+      await before.stop();
+      const told = [];
+      for (const options of [{ config: { 'no.such': '1' } }, { brokers: 1 }]) {
+        told.push(await refusal(Cluster.import(file, { name: 'kept', replace: true, ...options })));
+      }
+      const after = await Cluster.start({ name: 'kept' });
+      const topics = (await after.topics()).map(({ name }) => name);
+      await after.stop();
+      return { told, topics };`);
+    expect(found).toEqual({ told: ['INVALID_CONFIG', 'INVALID_REQUEST'], topics: ['later'] });
+  });
 });

@@ -90,6 +90,17 @@ test('delete leaves nothing running', async () => {
   expect(door.started).toHaveLength(1);
 });
 
+test('a cluster in memory takes no stored one along, and is not ended for an import', async () => {
+  const door = new FakeDoor();
+  const session = new Session(door, { storage: 'memory' });
+  await session.start();
+  await session.import(new Blob(['x']));
+  expect([session.life.at, door.started.length]).toEqual(['running', 1]);
+  await session.reset();
+  expect([session.life.at, door.deleted]).toEqual(['running', []]);
+  await session.delete();
+});
+
 test('a file that is refused leaves the cluster as it was', async () => {
   const { session, door } = await started();
   door.refusals.push(new FakeError('bad-file', 'no ottla.json'));

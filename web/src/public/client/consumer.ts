@@ -63,6 +63,10 @@ export class Consumer implements AsyncDisposable {
   #stopping = new AbortController();
   #isRunning = false;
   #ran: Promise<void> = Promise.resolve();
+  /** Of the last poll, from the message that is being read on. The engine takes them for read until they are given back. */
+  #unread: Received[] = [];
+  /** The poll that is under way, or the giving back. */
+  #busy: Promise<unknown> = Promise.resolve();
 
   constructor(clients: Clients, clientId: string, { groupId, config }: ConsumerOptions) {
     this.#clients = clients;
@@ -120,22 +124,30 @@ export class Consumer implements AsyncDisposable {
     const stopping = this.#stopping.signal;
     const either = signal ? AbortSignal.any([signal, stopping]) : stopping;
     while (!either.aborted) {
-      const polled = (await this.#ask({ poll: { withinMs: POLL_MS } }, either).catch((error: unknown) => {
-        if (either.aborted || (error instanceof OttlaError && error.code === 'closed')) return undefined;
-        throw error;
-      })) as Polled | undefined;
+      const polled = await (this.#busy = this.#poll(either));
       if (!polled) return;
       if ('records' in polled) {
-        const { records } = polled;
-        let read = 0;
+        const unread = polled.records;
         try {
-          for (; read < records.length && !either.aborted; read++) yield records[read]!;
+          for (; unread.length > 0 && !either.aborted; unread.shift()) yield unread[0]!;
         } finally {
-          await this.#giveBack(records.slice(read));
+          await (this.#busy = this.#giveBack(unread.splice(0)));
         }
       } else if ('revoked' in polled) await this.#rebalance.revoked?.(polled.revoked);
       else if ('assigned' in polled) await this.#rebalance.assigned?.(polled.assigned);
       else await this.#rebalance.lost?.(polled.lost);
+    }
+  }
+
+  /** Nothing: the consumer or the cluster has ended. */
+  async #poll(signal: AbortSignal): Promise<Polled | undefined> {
+    try {
+      const polled = (await this.#ask({ poll: { withinMs: POLL_MS } }, signal)) as Polled;
+      if ('records' in polled) this.#unread = polled.records;
+      return polled;
+    } catch (error) {
+      if (signal.aborted || (error instanceof OttlaError && error.code === 'closed')) return undefined;
+      throw error;
     }
   }
 
@@ -186,6 +198,9 @@ export class Consumer implements AsyncDisposable {
   /** Stops, commits and leaves the group. */
   async disconnect(): Promise<void> {
     await this.stop();
+    // A loop over its messages may be in the middle of one, and may be who has called this.
+    await this.#busy.catch(() => {});
+    await this.#giveBack(this.#unread.splice(0));
     const client = await this.#client;
     this.#client = undefined;
     await client?.ask({ close: { withinMs: CLOSE_MS } });

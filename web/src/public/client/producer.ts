@@ -33,7 +33,12 @@ export class Producer implements AsyncDisposable {
 
   /** Rejects with INVALID_CONFIG for configs that Kafka's producer does not take. */
   async connect(): Promise<void> {
-    await (this.#client ??= this.#open());
+    await this.#opened();
+  }
+
+  /** Every call waits for this and nothing else, so that calls reach the engine in the order in which they were made. */
+  #opened(): Promise<EngineClient> {
+    return (this.#client ??= this.#open());
   }
 
   /** One for each message, in order. */
@@ -53,8 +58,7 @@ export class Producer implements AsyncDisposable {
       }),
     );
     if (messages.length === 0) return [];
-    await this.connect();
-    const kept = (await (await this.#client!).ask({ messages, ...options }, signal)) as Omit<Sent, 'topic'>[];
+    const kept = (await (await this.#opened()).ask({ messages, ...options }, signal)) as Omit<Sent, 'topic'>[];
     return kept.map((sent, index) => ({ topic: messages[index]!.topic, ...sent }));
   }
 
@@ -77,14 +81,12 @@ export class Producer implements AsyncDisposable {
   }
 
   async #transact(step: TransactionStep): Promise<void> {
-    await this.connect();
-    await (await this.#client!).ask({ transaction: step });
+    await (await this.#opened()).ask({ transaction: step });
   }
 
   /** What it is up to: each batch, until it is answered. */
   async look(): Promise<Pipeline> {
-    await this.connect();
-    return (await (await this.#client!).ask('look')) as Pipeline;
+    return (await (await this.#opened()).ask('look')) as Pipeline;
   }
 
   /** Done when everything is answered that was sent before. Nothing waits for more records meanwhile. */
