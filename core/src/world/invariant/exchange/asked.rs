@@ -72,6 +72,9 @@ pub(super) struct Asked {
     is_parked_as_wished: bool,
     /// It waited for more bytes to the end.
     has_waited: bool,
+    /// It waited for storage, after which it waits for nothing more. What was loaded may be nothing that it may see: a follower's
+    /// watermark can lie within what its leader has compacted into one batch.
+    has_loaded: bool,
     /// When its answer was decided.
     concluded_at: Option<Instant>,
 }
@@ -102,6 +105,7 @@ impl Asked {
             parked_until: None,
             is_parked_as_wished: false,
             has_waited: false,
+            has_loaded: false,
             concluded_at: None,
         }
     }
@@ -119,6 +123,7 @@ impl Asked {
             _ => None,
         };
         self.is_parked_as_wished = wished.is_some();
+        self.has_loaded |= why == WaitReason::ColdRead;
         let until = at + wished.unwrap_or(PATIENCE_MAX);
         self.parked_until = Some(until);
         until
@@ -202,7 +207,7 @@ impl Asked {
                 || (self.is_of_broker && row.high_watermark > 0)
         });
         let why = match bytes {
-            0 if !says_more && at < self.came_at + patience => {
+            0 if !says_more && !self.has_loaded && at < self.came_at + patience => {
                 format!("is answered with nothing before {patience:?} are over")
             }
             _ if self.has_waited && bytes > bytes_min as usize + EMPTY_FETCH_BYTES => {
