@@ -37,6 +37,11 @@ pub struct ColdRange {
 }
 
 impl ColdRange {
+    /// Whether both are for the same batches, however many bytes of them.
+    pub fn is_of_the_same(&self, other: &Self) -> bool {
+        (&self.file, self.swaps, self.from, self.below) == (&other.file, other.swaps, other.from, other.below)
+    }
+
     /// The range cut to `bytes`, as far as that leaves the first batch whole where one is due.
     pub fn at_most(mut self, bytes: u64) -> Self {
         let least = if self.at_least_one { self.first } else { 0 };

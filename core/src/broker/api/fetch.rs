@@ -50,6 +50,7 @@ use crate::{
     effect::Listener,
     error::ErrorCode,
     ids::*,
+    log::ColdRange,
     replica::{
         Sight,
         fetch_session::{FetchContext, FetchKey, FetchPosition, FetchSessions, SessionAsk, SessionReader, TopicKey},
@@ -80,6 +81,9 @@ pub(in crate::broker) struct Fetching {
     pub reader: Reader,
     /// Of a consumer that may read from any replica: where it stands, "" if it does not say (KIP-392).
     pub rack: Option<Box<str>>,
+    /// Loaded, and found to begin with a batch that reaches beyond what may be read: a follower's watermark can lie within what its
+    /// leader has compacted into one. At most one for each file.
+    pub loaded_in_vain: Vec<ColdRange>,
 }
 
 /// Who fetches.
@@ -185,6 +189,7 @@ impl Fetching {
             is_read_committed: request.isolation_level == 1,
             reader,
             rack: goes_anywhere.then(|| (&*request.rack_id).into()),
+            loaded_in_vain: Vec::new(),
         }
     }
 

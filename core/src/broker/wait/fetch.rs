@@ -50,7 +50,7 @@ struct ColdFetch {
     found: Found,
     /// Loads under way, each with the partition's place and what was asked for.
     loads: Vec<(IoId, u32, ColdRange)>,
-    /// What was read is gone from a log by now, or another file has taken its place: it begins anew.
+    /// What was read is gone from a log by now, another file has taken its place, or it was in vain: it begins anew.
     is_stale: bool,
 }
 
@@ -68,6 +68,11 @@ impl ColdFetch {
             let log = id.and_then(|id| topics.partitions.get(id)).map(Partition::log);
             let is_nothing = records.as_ref().map_or(true, Frame::is_empty);
             self.is_stale |= log.is_some_and(|log| log.has_let_go_of(&range) || (is_nothing && log.is_stale(&range)));
+            if range.at_least_one && records.as_ref().is_ok_and(Frame::is_empty) {
+                self.fetching.loaded_in_vain.retain(|loaded| loaded.file != range.file);
+                self.fetching.loaded_in_vain.push(range.clone());
+                self.is_stale = true;
+            }
             if let Some(told) = self.found.partitions.get_mut(index as usize) {
                 match records {
                     Ok(records) => {

@@ -195,6 +195,9 @@ impl Topics {
             Ok(_) if replica.is_some_and(|replica| self.partitions.is_withheld(now, partition, replica)) => {
                 Ok((told, Read::Hot(Frame::default())))
             }
+            Ok(Read::Cold(range)) if fetching.loaded_in_vain.iter().any(|loaded| loaded.is_of_the_same(&range)) => {
+                Ok((told, Read::Hot(Frame::default())))
+            }
             Ok(read) => {
                 // Not later: retention takes what is known of them together with the records.
                 if let (Some(aborted), Read::Hot(records)) = (&mut told.aborted, &read) {

@@ -70,11 +70,10 @@ pub(super) struct Asked {
     pub parked_until: Option<Instant>,
     /// By its own wish, and not for as long as whatever has none.
     is_parked_as_wished: bool,
+    /// When it began to wait, for whatever it was.
+    first_parked_at: Option<Instant>,
     /// It waited for more bytes to the end.
     has_waited: bool,
-    /// It waited for storage, after which it waits for nothing more. What was loaded may be nothing that it may see: a follower's
-    /// watermark can lie within what its leader has compacted into one batch.
-    has_loaded: bool,
     /// When its answer was decided.
     concluded_at: Option<Instant>,
 }
@@ -104,8 +103,8 @@ impl Asked {
             kept: Vec::new(),
             parked_until: None,
             is_parked_as_wished: false,
+            first_parked_at: None,
             has_waited: false,
-            has_loaded: false,
             concluded_at: None,
         }
     }
@@ -123,8 +122,9 @@ impl Asked {
             _ => None,
         };
         self.is_parked_as_wished = wished.is_some();
-        self.has_loaded |= why == WaitReason::ColdRead;
-        let until = at + wished.unwrap_or(PATIENCE_MAX);
+        // What a Fetch has waited for storage is of its time.
+        let first = *self.first_parked_at.get_or_insert(at);
+        let until = if why == WaitReason::MoreBytes { first } else { at } + wished.unwrap_or(PATIENCE_MAX);
         self.parked_until = Some(until);
         until
     }
@@ -207,7 +207,7 @@ impl Asked {
                 || (self.is_of_broker && row.high_watermark > 0)
         });
         let why = match bytes {
-            0 if !says_more && !self.has_loaded && at < self.came_at + patience => {
+            0 if !says_more && at < self.came_at + patience => {
                 format!("is answered with nothing before {patience:?} are over")
             }
             _ if self.has_waited && bytes > bytes_min as usize + EMPTY_FETCH_BYTES => {
