@@ -274,8 +274,7 @@ describe.each(BROWSERS)('in %s', (browserName, startBrowser) => {
       }
       await witness.driver.close();
       console.log(`until all were in sync again: ${full.map(Math.round)} ms`);
-      // A machine may stand still in one of the rounds.
-      expect(full.toSorted((one, other) => one - other).at(-2)).toBeLessThan(5_000);
+      expect(Math.max(...full)).toBeLessThan(5_000);
     });
   });
 });
