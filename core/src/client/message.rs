@@ -64,7 +64,7 @@ impl Answer {
         }
     }
 
-    /// `decode`, with no array longer than that, and than the batches that would fit: each may be a transaction that was aborted.
+    /// `decode`, with no array longer than that plus the batches that would fit: each may be of a transaction that was aborted.
     pub fn decode_within<M: KafkaDecode>(&self, elements_max: usize) -> Result<M, ClientError> {
         let mut limits = limits::decode_limits(self.body.len());
         let batches_max = self.body.len() / record::HEADER_BYTES;

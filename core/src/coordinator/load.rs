@@ -32,9 +32,6 @@ pub struct Loader<S: Shard> {
     next_at: Instant,
     /// The high watermark when reading began: what lies beyond it is committed when the coordinator is told so.
     committed_end: Offset,
-    /// Where the log ended when reading began. Whoever led before may have told clients of all of it, and a new
-    /// leader's high watermark begins lower: nobody is answered until it is here (G5).
-    inherited_end: Offset,
     /// All is read, and it waits for the high watermark alone.
     is_read: bool,
 }
@@ -42,8 +39,8 @@ pub struct Loader<S: Shard> {
 impl<S: Shard> Loader<S> {
     pub fn new(now: Instant, partition: &Partition) -> Self {
         let (next, committed_end) = (partition.log().log_start_offset(), partition.high_watermark());
-        let (decider, inherited_end) = (Decider::new(S::State::default(), next), partition.log().log_end_offset());
-        Self { decider, next, load: None, next_at: now, committed_end, inherited_end, is_read: false }
+        let decider = Decider::new(S::State::default(), next);
+        Self { decider, next, load: None, next_at: now, committed_end, is_read: false }
     }
 
     pub fn next_deadline(&self) -> Option<Instant> {
@@ -57,7 +54,8 @@ impl<S: Shard> Loader<S> {
     /// Reads one piece. True once all of the log is known, and what it began with is committed.
     pub fn read_on(&mut self, turn: &mut Turn<'_>, dir: &mut LogDir, partition: &Partition) -> bool {
         self.is_read = self.read_piece(turn, dir, partition);
-        self.is_read && partition.high_watermark() >= self.inherited_end
+        // G5: whoever led before may have told clients of all of it, and a new leader's high watermark begins lower.
+        self.is_read && partition.is_end_known()
     }
 
     /// True if it was the last.

@@ -331,8 +331,7 @@ fn shrink_config(config: &mut BrokerConfig, rng: &mut Rng) {
     }
 }
 
-/// And those of a log dir.
-/// With how often its logs are looked through.
+/// And those of a log dir, with how often its logs are looked through.
 fn shrunk_dir(config: &mut BrokerConfig, rng: &mut Rng) -> DirOptions {
     let mut dir = DirOptions { kept_room: 4 * 1024, ..DirOptions::default() };
     if rng.below(2) == 0 {

@@ -30,9 +30,9 @@ pub struct Subscriber {
 pub type Subscribers = SortedMap<MemberId, Subscriber>;
 pub type Targets = SortedMap<MemberId, SortedSet<TopicPartition>>;
 
-pub fn assign(assignor: Option<Arc<str>>, members: &Subscribers, topics: &SortedMap<TopicId, i32>) -> Targets {
-    match assignor.as_deref() {
-        Some("range") => range::assign(members, topics),
+pub fn assign(assignor: &str, members: &Subscribers, topics: &SortedMap<TopicId, i32>) -> Targets {
+    match assignor {
+        "range" => range::assign(members, topics),
         _ => uniform::assign(members, topics),
     }
 }

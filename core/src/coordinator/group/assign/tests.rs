@@ -38,7 +38,7 @@ proptest! {
             let mut before = Targets::new();
             for _ in 0..3 {
                 let members = subscribers(&mut rng, members, 4, &before);
-                before = assign(Some(assignor.into()), &members, &topics);
+                before = assign(assignor, &members, &topics);
                 assert_each_once(&members, &topics, &before);
             }
         }
@@ -59,8 +59,8 @@ fn all_of(ids: &[&str], before: &Targets) -> Subscribers {
 #[test]
 fn little_moves_and_nobody_has_two_more_than_another() {
     let topics: SortedMap<TopicId, i32> = [(topic(1), 10)].into_iter().collect();
-    let first = assign(None, &all_of(&["a", "b"], &Targets::new()), &topics);
-    let second = assign(None, &all_of(&["a", "b", "c"], &first), &topics);
+    let first = assign("uniform", &all_of(&["a", "b"], &Targets::new()), &topics);
+    let second = assign("uniform", &all_of(&["a", "b", "c"], &first), &topics);
     let sizes: Vec<usize> = second.values().map(|target| target.len()).collect();
     assert!(sizes.iter().all(|size| (3..=4).contains(size)), "{sizes:?}");
     for id in ["a", "b"] {
@@ -73,9 +73,9 @@ fn who_stays_is_given_nothing_when_another_joins() {
     let ids = ["a", "b", "c", "d", "e", "f"];
     for partitions in 1..40 {
         let topics: SortedMap<TopicId, i32> = [(topic(1), partitions)].into_iter().collect();
-        let mut before = assign(None, &all_of(&ids[..1], &Targets::new()), &topics);
+        let mut before = assign("uniform", &all_of(&ids[..1], &Targets::new()), &topics);
         for count in 2..=ids.len() {
-            let after = assign(None, &all_of(&ids[..count], &before), &topics);
+            let after = assign("uniform", &all_of(&ids[..count], &before), &topics);
             for (id, had) in &before {
                 assert!(after[id].iter().all(|partition| had.contains(partition)), "{id} of {count}, {partitions}");
             }
@@ -87,7 +87,7 @@ fn who_stays_is_given_nothing_when_another_joins() {
 #[test]
 fn ranges_follow_each_other() {
     let topics: SortedMap<TopicId, i32> = [(topic(1), 5)].into_iter().collect();
-    let targets = assign(Some("range".into()), &all_of(&["a", "b"], &Targets::new()), &topics);
+    let targets = assign("range", &all_of(&["a", "b"], &Targets::new()), &topics);
     let of = |id: &str| targets[id].iter().map(|partition| partition.partition).collect::<Vec<_>>();
     assert_eq!((of("a"), of("b")), (vec![0, 1, 2], vec![3, 4]));
 }

@@ -233,7 +233,7 @@ fn set_targets(draft: &mut Draft<'_>, topics: &dyn TopicView) {
         (Arc::clone(id), Subscriber { instance, topics: topics.collect(), before })
     };
     let subscribers: SortedMap<MemberId, Subscriber> = draft.group.members.iter().map(subscriber).collect();
-    let targets = assign(Some(preferred_assignor(&draft.group)), &subscribers, &there.values().copied().collect());
+    let targets = assign(&preferred_assignor(&draft.group), &subscribers, &there.values().copied().collect());
     for (member, target) in &targets {
         if draft.group.targets.get(member) != Some(target) {
             draft.set_target(member, target);
