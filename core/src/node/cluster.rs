@@ -203,9 +203,9 @@ impl Cluster {
         }
     }
 
-    /// Whether the bytes were for the metadata log.
-    pub fn on_loaded(&mut self, turn: &mut Turn<'_>, broker: &mut Broker, io: IoId, bytes: Option<&Bytes>) -> bool {
-        self.log.on_loaded(turn, broker.dir_mut(), io, bytes)
+    /// A load ended, which may be one of the metadata log's. `None`: it failed.
+    pub fn on_loaded(&mut self, turn: &mut Turn<'_>, broker: &mut Broker, io: IoId, bytes: Option<&Bytes>) {
+        self.log.on_loaded(turn, broker.dir_mut(), io, bytes);
     }
 
     /// Why this node must not go on.

@@ -67,10 +67,9 @@ impl Serving {
             }
             Input::Failed { io, why } => self.on_failed(turn, io, why),
             Input::Loaded { io, bytes } => {
-                let is_of_cluster =
-                    cluster.as_mut().is_some_and(|cluster| cluster.on_loaded(turn, broker, io, Some(&bytes)));
-                if !is_of_cluster {
-                    broker.on_loaded(turn, io, &bytes);
+                broker.on_loaded(turn, io, &bytes);
+                if let Some(cluster) = cluster {
+                    cluster.on_loaded(turn, broker, io, Some(&bytes));
                 }
             }
             Input::Tick => {
@@ -94,14 +93,15 @@ impl Serving {
         self.may_stop(turn.now.monotonic).then(|| self.stop(turn))
     }
 
+    /// The dir hears of it first, whoever asked: storage that is gone is gone for all, and is no damage of one file.
     fn on_failed(&mut self, turn: &mut Turn<'_>, io: IoId, why: StorageError) {
         let Self { broker, cluster, .. } = self;
-        let Some(cluster) = cluster else { return drop(broker.on_failed(turn, io, why)) };
-        if !cluster.on_loaded(turn, broker, io, None)
-            && let Some(outcome) = broker.on_failed(turn, io, why)
-        {
+        let outcome = broker.on_failed(turn, io, why);
+        let Some(cluster) = cluster else { return };
+        if let Some(outcome) = outcome {
             cluster.on_outcome(turn, broker, &outcome);
         }
+        cluster.on_loaded(turn, broker, io, None);
     }
 
     fn finish_turn(&mut self, turn: &mut Turn<'_>) {

@@ -6,7 +6,11 @@
 
 use std::rc::{Rc, Weak};
 
-use futures::future::{join_all, try_join_all};
+use futures::{
+    channel::oneshot,
+    future::{join_all, try_join_all},
+    lock::MutexGuard,
+};
 use ottla_core::{effect::StorageErrorKind, ids::BrokerId};
 use ottla_js::error::Refusal;
 use wasm_bindgen_futures::spawn_local;
@@ -48,22 +52,33 @@ impl Cluster {
     pub async fn reopen(&self) -> Result<(), Refusal> {
         self.check_not_gone()?;
         let seats = self.0.seats()?;
-        let figures = join_all(seats.iter().map(|seat| seat.figures())).await;
-        let offline = seats.iter().zip(figures).filter(|(seat, figures)| {
-            !seat.is_starting.get() && (figures.log_dir == "offline" || seat.trouble.borrow().is_some())
+        // Together: none of them serves before there are enough to elect a controller. Each goes on where another fails.
+        let reopened = seats.into_iter().map(|seat| {
+            let (cluster, (tell, told)) = (Self(Rc::clone(&self.0)), oneshot::channel());
+            spawn_local(async move { _ = tell.send(cluster.reopen_seat(&seat).await) });
+            async { told.await.map_err(|oneshot::Canceled| Refusal::closed())? }
         });
-        // Together: none of them serves before there are enough to elect a controller.
-        try_join_all(offline.map(|(seat, _)| self.start_again(seat))).await.map(|_| ())
+        try_join_all(reopened).await.map(|_| ())
+    }
+
+    async fn reopen_seat(&self, seat: &Rc<Seat>) -> Result<(), Refusal> {
+        // One that waits for the others writes nothing, and learns only when they are there that its storage is gone.
+        let starting = seat.starting.lock().await;
+        match seat.figures().await.log_dir == "offline" || seat.trouble.borrow().is_some() {
+            true => self.start_holding(seat, starting).await,
+            false => Ok(()),
+        }
     }
 
     async fn start_again(&self, seat: &Rc<Seat>) -> Result<(), Refusal> {
+        let busy = || Refusal { retriable: true, ..Refusal::new("in-use", "it is being started") };
+        self.start_holding(seat, seat.starting.try_lock().ok_or_else(busy)?).await
+    }
+
+    async fn start_holding(&self, seat: &Rc<Seat>, _starting: MutexGuard<'_, ()>) -> Result<(), Refusal> {
         self.check_not_gone()?;
-        if seat.is_starting.replace(true) {
-            return Err(Refusal { retriable: true, ..Refusal::new("in-use", "it is being started") });
-        }
         seat.started.set(self.0.home.world.clock.millis());
         let started = self.start_in(seat).await;
-        seat.is_starting.set(false);
         if let Err(why) = &started {
             seat.trouble.replace(Some(why.clone()));
         }

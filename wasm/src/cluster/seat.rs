@@ -2,6 +2,7 @@
 
 use std::cell::{Cell, RefCell};
 
+use futures::lock::Mutex;
 use js_sys::{Array, Object, Reflect};
 use ottla_core::{host::MemoryStorage, ids::BrokerId};
 use ottla_js::{error::Refusal, event::set, value::from_js};
@@ -23,8 +24,8 @@ pub struct Seat {
     pub is_lost: Cell<bool>,
     /// What the page puts it through.
     pub troubles: Cell<Troubles>,
-    /// A broker is being started here.
-    pub is_starting: Cell<bool>,
+    /// Held while a broker is being started here.
+    pub starting: Mutex<()>,
     /// When the last one was, on the page's clock.
     pub started: Cell<f64>,
     /// Events of the brokers that ran here before this one, and what the next one's would be numbered.
@@ -48,7 +49,7 @@ impl Seat {
             run: Cell::new(0),
             troubles: Cell::default(),
             is_lost: Cell::new(false),
-            is_starting: Cell::new(false),
+            starting: Mutex::new(()),
             started: Cell::new(f64::NEG_INFINITY),
             events_before: Cell::new(0),
             events_seen: Cell::new(0),
@@ -106,7 +107,7 @@ impl Seat {
             Err(_) => self.last_standing(topic),
         };
         let standing: Object = standing.unchecked_into();
-        if self.is_starting.get() {
+        if self.starting.try_lock().is_none() {
             set(&standing, "state", &"opening".into());
         }
         if let Some(trouble) = &*self.trouble.borrow() {

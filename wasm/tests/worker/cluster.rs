@@ -2,6 +2,7 @@
 
 mod page;
 
+use futures::future::{join, join3};
 use ottla_wasm::{
     cluster::{Cluster, Open, StartOptions, StorageKind, all_database_names, delete_all},
     idb::{Durability, IdbStorage},
@@ -135,6 +136,26 @@ async fn a_lost_connection_is_made_again_and_nothing_acknowledged_is_lost() {
     let state = async || text(&get(&cluster.status().await.expect("a status"), "state"));
     until("it was opened again", async || epochs().await == before + 1.0 && state().await == "online").await;
     assert_eq!(values(&read(&cluster, "t", 0).await), ["one", "two"]);
+    cluster.stop().await;
+}
+
+/// W02: one that is being started when the page asks is not passed over.
+#[wasm_bindgen_test]
+async fn all_are_open_again_though_one_was_being_started() {
+    let cluster = start(&fresh("lost-starting").await).await;
+    let epoch = async || number(&standing(&cluster, 1, "epoch").await);
+    let before = epoch().await;
+    (1..=3).for_each(|broker| cluster.kill_broker(broker).expect("it runs"));
+    let others = async {
+        until("the first waits for the others", async || epoch().await > before).await;
+        lose_connection("ottla-lost-starting.1");
+        join3(cluster.reopen(), cluster.start_broker(2), cluster.start_broker(3)).await
+    };
+    let (first, (reopened, second, third)) = join(cluster.start_broker(1), others).await;
+    assert_eq!(first.err().map(|why| why.code), Some("KAFKA_STORAGE_ERROR"));
+    reopened.and(second).and(third).expect("they serve");
+    assert_eq!(text(&get(&cluster.status().await.expect("a status"), "state")), "online");
+    assert_eq!(text(&standing(&cluster, 1, "state").await), "serving");
     cluster.stop().await;
 }
 

@@ -132,22 +132,16 @@ impl MetadataLog {
         }
     }
 
-    /// A load ended. `None`: it failed. True if it was one of this log's.
-    pub fn on_loaded(&mut self, turn: &mut Turn<'_>, dir: &mut LogDir, io: IoId, bytes: Option<&Bytes>) -> bool {
+    /// A load ended. `None`: it failed.
+    pub fn on_loaded(&mut self, turn: &mut Turn<'_>, dir: &mut LogDir, io: IoId, bytes: Option<&Bytes>) {
         if let Some(cutting) = self.cut.take_if(|cutting| cutting.is_loading(io)) {
             let step = cutting.on_loaded(turn, dir, &mut self.log, bytes);
             self.on_cut_step(turn, dir, step);
             self.perform(turn, dir);
-            return true;
-        }
-        if let Some(cold) = self.cold.remove(&io) {
+        } else if let Some(cold) = self.cold.remove(&io) {
             self.on_cold_answer(cold, bytes);
-            return true;
-        }
-        if self.reader.is_loading(io) {
+        } else if self.reader.is_loading(io) {
             self.on_read(turn, dir, bytes);
-            return true;
         }
-        false
     }
 }

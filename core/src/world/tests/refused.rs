@@ -9,7 +9,7 @@ use kafka_wire_core::{ApiVersion, KafkaDecode, KafkaEncode, Uuid};
 use super::{World, controllers, world};
 use crate::{
     disk::Disk,
-    effect::{Effect, Input, Listener, NodeAnswer, WriteOp},
+    effect::{Effect, Input, Listener, NodeAnswer, Outcome, StorageError, StorageErrorKind, WriteOp},
     error::{ErrorCode, Fatal},
     ids::{BrokerId, ConnectionId, LeaderEpoch, Offset},
     log::layout,
@@ -222,7 +222,12 @@ fn two_brokers_with_one_id_are_told_apart() {
 }
 
 /// Starts a node on `disk`, with nobody else there. Gives what it noted, and why it does not go on.
-fn start(mut disk: Disk, options: &NodeOptions) -> (Vec<Event>, Option<Fatal>) {
+fn start(disk: Disk, options: &NodeOptions) -> (Vec<Event>, Option<Fatal>) {
+    start_and_lose(disk, options, |_| false)
+}
+
+/// As `start`, on storage that is gone for the loads of some files.
+fn start_and_lose(mut disk: Disk, options: &NodeOptions, is_gone: fn(&str) -> bool) -> (Vec<Event>, Option<Fatal>) {
     let mut node = Node::new(options.clone());
     let (mut inputs, mut fatal) = (VecDeque::from([Input::Tick]), None);
     while let Some(input) = inputs.pop_front() {
@@ -231,6 +236,10 @@ fn start(mut disk: Disk, options: &NodeOptions) -> (Vec<Event>, Option<Fatal>) {
         for effect in effects {
             inputs.extend(match effect {
                 Effect::List { io, prefix } => Some(Input::Listed { io, entries: disk.list(&prefix) }),
+                Effect::Load { io, file, .. } if is_gone(&file) => {
+                    let (outcome, kind) = (Outcome::Unknown, StorageErrorKind::Gone);
+                    Some(Input::Failed { io, why: StorageError { outcome, kind, detail: String::new() } })
+                }
                 Effect::Load { io, file, at, len } => {
                     Some(Input::Loaded { io, bytes: disk.load(&file, at, len).expect("it is there") })
                 }
@@ -249,10 +258,29 @@ fn start(mut disk: Disk, options: &NodeOptions) -> (Vec<Event>, Option<Fatal>) {
     (node.trace().since(0).map(|traced| traced.event).collect(), fatal)
 }
 
+/// Its second server has stopped, and has a snapshot.
+fn with_a_stopped_member() -> World {
+    let topics: String = (0..30).map(|topic| format!("create topic t{topic} partitions=3\nexpect ok\n")).collect();
+    settled(&format!("{topics}restart 2 for 60s\n"))
+}
+
+#[test]
+fn the_dir_hears_of_the_end_of_every_load_of_the_metadata_log() {
+    let world = with_a_stopped_member();
+    let server = &world.servers()[1];
+    let (events, _) = start(server.disk.clone(), &server.options);
+    let issued = events.iter().filter(|event| matches!(event, Event::LoadIssued { .. })).count();
+    assert_eq!(events.iter().filter(|event| matches!(event, Event::LoadDone { .. })).count(), issued);
+
+    // W02: storage that is gone is no damage. The dir is offline, and may be opened again.
+    let (events, fatal) = start_and_lose(server.disk.clone(), &server.options, |file| file.ends_with(".checkpoint"));
+    assert_eq!(fatal, None);
+    assert!(events.iter().any(|event| matches!(event, Event::LogDirOffline { .. })), "{events:?}");
+}
+
 #[test]
 fn a_member_does_not_begin_with_what_is_damaged_or_anothers() {
-    let topics: String = (0..30).map(|topic| format!("create topic t{topic} partitions=3\nexpect ok\n")).collect();
-    let world = settled(&format!("{topics}restart 2 for 60s\n"));
+    let world = with_a_stopped_member();
     let server = &world.servers()[1];
     assert!(server.node.is_none(), "it has stopped");
     let file_with = |ending: &str| {
