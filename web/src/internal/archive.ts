@@ -1,9 +1,13 @@
 /**
  * A cluster as one file: a plain tar behind an `ottla.json` that says what it is. Each broker's log dir is a folder of its
  * own; in format 1 there was one broker, and no folder.
+ *
+ * A tar notices no damage to what its files hold, and recovery would cut a damaged log short without a word. So `ottla.json`
+ * has a `checksum`. Who changes files on purpose takes that out.
  */
 
 import { createTarDecoder, createTarPacker } from 'modern-tar';
+import { crc32c } from './crc.js';
 import { removeCluster } from './database.js';
 import type { Native, NativeCluster } from './native.js';
 
@@ -24,12 +28,30 @@ interface Gathered {
   size: number;
 }
 
+/** The sum, in 32 bits, of each file's CRC-32C over its path and its bytes: the same in whatever order they are packed. */
+class Checksum {
+  #before = 0;
+  #crc = 0;
+
+  file(path: string): void {
+    this.#before = this.value;
+    this.#crc = crc32c(new TextEncoder().encode(path));
+  }
+
+  bytes(bytes: Uint8Array): void {
+    this.#crc = crc32c(bytes, this.#crc);
+  }
+
+  get value(): number {
+    return (this.#before + this.#crc) >>> 0;
+  }
+}
+
 export async function exportCluster(cluster: NativeCluster, onProgress: Progress): Promise<Blob> {
   const total = (await cluster.status()).storedBytes;
   const { clusterId, build, brokers } = cluster.about();
-  const about = { format: FORMAT, clusterId, build, brokers };
-  const json = new TextEncoder().encode(JSON.stringify(about));
-  const files: Gathered[] = [{ name: ABOUT, parts: [json], size: json.length }];
+  const files: Gathered[] = [];
+  const checksum = new Checksum();
   let done = 0;
   let held: Uint8Array<ArrayBuffer>[] = [];
   let heldBytes = 0;
@@ -40,9 +62,12 @@ export async function exportCluster(cluster: NativeCluster, onProgress: Progress
   await cluster.export({
     file(broker, name, size) {
       settle();
-      files.push({ name: `broker-${broker}/${name}`, parts: [], size });
+      const path = `broker-${broker}/${name}`;
+      files.push({ name: path, parts: [], size });
+      checksum.file(path);
     },
     bytes(bytes) {
+      checksum.bytes(bytes);
       held.push(bytes);
       heldBytes += bytes.length;
       done += bytes.length;
@@ -53,7 +78,8 @@ export async function exportCluster(cluster: NativeCluster, onProgress: Progress
   });
   settle();
   onProgress(total, total);
-  return pack(files);
+  const about = new Blob([JSON.stringify({ format: FORMAT, clusterId, build, brokers, checksum: checksum.value })]);
+  return pack([{ name: ABOUT, parts: [about], size: about.size }, ...files]);
 }
 
 async function pack(files: Gathered[]): Promise<Blob> {
@@ -112,10 +138,12 @@ export async function importCluster(
 interface About {
   format: number;
   brokers: number;
+  checksum: number | undefined;
 }
 
 async function check(native: Native, file: Blob): Promise<About> {
   const names = new Set<string>();
+  const checksum = new Checksum();
   let about: About | undefined;
   try {
     for await (const { header, body } of entries(file)) {
@@ -123,7 +151,8 @@ async function check(native: Native, file: Blob): Promise<About> {
       if (about === undefined) about = readAbout(name, size, await new Response(body).text());
       else {
         native.checkFileName(placeOf(about, name).name);
-        for await (const _ of chunks(body));
+        checksum.file(name);
+        for await (const bytes of chunks(body)) checksum.bytes(bytes);
       }
       if (type !== undefined && type !== 'file') throw badFile(`'${name}' is a ${type}`);
       if (names.has(name)) throw badFile(`'${name}' is there twice`);
@@ -137,6 +166,7 @@ async function check(native: Native, file: Blob): Promise<About> {
     about?.format === 1 ? [''] : Array.from({ length: about?.brokers ?? 1 }, (_, at) => `broker-${at + 1}/`);
   const isWhole = folders.every(folder => IDENTITIES.some(identity => names.has(folder + identity)));
   if (about === undefined || !isWhole) throw badFile('it holds no cluster');
+  if ((about.checksum ?? checksum.value) !== checksum.value) throw badFile('it is not as it was exported');
   return about;
 }
 
@@ -149,12 +179,12 @@ function readAbout(name: string, size: number, text: string): About {
   } catch {
     throw badFile(words);
   }
-  const { format, brokers = 1 } = about ?? {};
+  const { format, brokers = 1, checksum } = about ?? {};
   if (format !== 1 && format !== FORMAT) {
     throw badFile(`its format is ${String(format)}, this is for format ${FORMAT}`);
   }
   if (!Number.isInteger(brokers) || brokers < 1 || brokers > 100) throw badFile(words);
-  return { format, brokers };
+  return { format, brokers, checksum };
 }
 
 /** Whose file it is, and its name in that log dir. */

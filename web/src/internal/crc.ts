@@ -1,5 +1,5 @@
 /**
- * CRC-32C (Castagnoli), as in a batch's header. One table: the page checks a batch now and then, the broker has its own.
+ * CRC-32C (Castagnoli), as in a batch's header. One table: the page checks a batch or a file now and then, the broker has its own.
  */
 
 const TABLE = /* @__PURE__ */ Uint32Array.from({ length: 256 }, (_, byte) => {
@@ -8,8 +8,9 @@ const TABLE = /* @__PURE__ */ Uint32Array.from({ length: 256 }, (_, byte) => {
   return crc >>> 0;
 });
 
-export function crc32c(bytes: Uint8Array): number {
-  let crc = 0xffffffff;
-  for (const byte of bytes) crc = TABLE[(crc ^ byte) & 0xff]! ^ (crc >>> 8);
+/** `before`: that of the bytes which came before these. */
+export function crc32c(bytes: Uint8Array, before = 0): number {
+  let crc = ~before;
+  for (let at = 0; at < bytes.length; at++) crc = TABLE[(crc ^ bytes[at]!) & 0xff]! ^ (crc >>> 8);
   return ~crc >>> 0;
 }

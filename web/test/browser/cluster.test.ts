@@ -140,6 +140,13 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
       const inUse = await refusal(Cluster.import(file, { name: 'moved' }));
       await cluster.stop();
       const exists = await refusal(Cluster.import(file, { name: 'moved' }));
+      // One bit of a record's value.
+      const rotten = new Uint8Array(await file.arrayBuffer());
+      rotten[rotten.findIndex((_, at) => value.subarray(0, 64).every((byte, index) => rotten[at + index] === byte))] ^= 1;
+      const damaged = await refusal(Cluster.import(new Blob([rotten]), { name: 'moved', replace: true }));
+      const kept = await Cluster.start({ name: 'moved' });
+      const isKept = await bytes(kept, 't', 0) === before[0];
+      await kept.stop();
       await Cluster.delete('moved');
       const imported = await Cluster.import(file, { name: 'moved' });
       const after = [await bytes(imported, 't', 0), await bytes(imported, 't', 1)];
@@ -153,11 +160,13 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
       const refusals = [];
       for (const blob of spoilt) refusals.push(await refusal(Cluster.import(blob, { name: 'spoilt' })));
       const left = (await indexedDB.databases()).some(({ name }) => name?.startsWith('ottla-spoilt'));
-      return { inUse, exists, same, size: file.size > 800_000, refusals, left };
+      return { inUse, exists, damaged, isKept, same, size: file.size > 800_000, refusals, left };
     `);
     expect(found).toEqual({
       inUse: 'in-use',
       exists: 'exists',
+      damaged: 'bad-file',
+      isKept: true,
       same: true,
       size: true,
       refusals: ['bad-file', 'bad-file', 'bad-file'],
