@@ -26,6 +26,7 @@ struct JsBatch<'a> {
     records: u32,
     bytes: f64,
     state: &'static str,
+    behind: u32,
     attempts: u32,
     #[serde(skip_serializing_if = "Option::is_none")]
     problem: Option<String>,
@@ -66,6 +67,7 @@ fn batch(batch: &PipelineBatch) -> JsBatch<'_> {
             BatchState::Waiting => "waiting",
             BatchState::InFlight => "in-flight",
         },
+        behind: batch.behind,
         attempts: batch.attempts,
         problem: batch.problem.as_ref().map(|why| why.exception()),
     }

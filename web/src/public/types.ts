@@ -323,6 +323,8 @@ export interface PipelineBatch {
   bytes: number;
   /** 'open' takes more records; 'waiting' is not sent, or rests before it is sent again. */
   state: 'open' | 'waiting' | 'in-flight';
+  /** How many are behind it in its partition's queue. Of a queue the first 64 are told. */
+  behind: number;
   attempts: number;
   /** What kept it from being answered last: an exception of the Java client. */
   problem?: string;

@@ -1,6 +1,7 @@
 //! Batches, as their records come in and until they are answered: a queue for each partition.
 //!
-//! A batch stays in its place in the queue while it is under way, so that what is sent again is sent in order.
+//! A batch stays in its place in the queue while it is under way, so that what is sent again is sent in order. Those that were
+//! ever sent are at its front, and few; behind them there may be a hundred thousand, which no turn walks through.
 
 use std::{collections::VecDeque, time::Duration};
 
@@ -13,7 +14,7 @@ use super::{
 use crate::{
     client::{ClientOptions, metadata::Leaders, turn::Turn},
     config::batch::Compression,
-    ids::PartitionIndex,
+    ids::{PartitionIndex, TopicId},
     sorted::SortedMap,
     time::Instant,
 };
@@ -179,7 +180,7 @@ impl Topic {
         let queues = &self.queues;
         let mut queued = |partition| match queues.get(&partition) {
             Some(queue) if producer.is_adaptive => {
-                queue.batches.iter().filter(|batch| !batch.is_under_way).count() as u32
+                (queue.batches.len() - queue.tried().filter(|batch| batch.is_under_way).count()) as u32
             }
             _ => 0,
         };
@@ -188,6 +189,19 @@ impl Topic {
 }
 
 impl Queue {
+    /// Those that were sent once at least. No other is under way or has a sequence.
+    fn tried(&self) -> impl Iterator<Item = &ProducerBatch> {
+        self.batches.iter().take_while(|batch| batch.attempts > 0)
+    }
+
+    /// A topic made anew under its name has never seen what was sent to the other.
+    pub fn aim_at(&mut self, topic: TopicId) {
+        let tried = self.batches.iter_mut().take_while(|batch| batch.attempts > 0);
+        for batch in tried.filter(|batch| !batch.is_under_way) {
+            batch.stamp = batch.stamp.filter(|(_, sent_to)| *sent_to == topic);
+        }
+    }
+
     /// Whether the next record begins a batch.
     fn is_full(&self) -> bool {
         self.batches.back().is_none_or(ProducerBatch::is_full)
@@ -234,11 +248,8 @@ impl Queue {
 
     /// The batch that goes next: what was sent before goes before what was not.
     pub fn next(&self) -> Option<usize> {
-        let waits = |is_sent: bool| {
-            let is_it = |batch: &ProducerBatch| !batch.is_under_way && batch.stamp.is_some() == is_sent;
-            self.batches.iter().position(is_it)
-        };
-        waits(true).or_else(|| waits(false))
+        let again = self.tried().position(|batch| !batch.is_under_way && batch.stamp.is_some());
+        again.or_else(|| self.batches.iter().position(|batch| !batch.is_under_way))
     }
 
     /// Whether the next batch has to wait for nothing but its broker. `Err`: until then.

@@ -105,7 +105,7 @@ impl Producer {
         let config = &turn.options.producer;
         let timed_out =
             |problem: Option<&ClientError>| ClientError::TimedOut(problem.or(trouble).map(|why| Box::new(why.clone())));
-        for of in self.batches(&|batch| batch.created + config.delivery_timeout <= now) {
+        for of in self.batches(&|batch| (batch.created + config.delivery_timeout <= now).then_some(true)) {
             let of = (of.0.as_str(), of.1, of.2);
             let queue = self.accumulator.queue(of.0, of.1);
             let problem = queue.and_then(|queue| queue.get_mut(of.2)).and_then(|batch| batch.problem.clone());
@@ -133,14 +133,14 @@ impl Producer {
                 *ticket = ticket.filter(|ticket| ticket.call != call);
             }
         }
-        for of in self.batches(&|batch| batch.tickets.iter().all(Option::is_none)) {
+        for of in self.batches(&|batch| Some(batch.tickets.iter().all(Option::is_none))) {
             self.refuse(turn, (&of.0, of.1, of.2), &Refusal::of(ClientError::Cancelled));
         }
         true
     }
 
     fn refuse_everything(&mut self, turn: &mut Turn<'_>, why: &ClientError) {
-        for of in self.batches(&|_| true) {
+        for of in self.batches(&|_| Some(true)) {
             self.refuse(turn, (&of.0, of.1, of.2), &Refusal::of(why.clone()));
         }
         for (arrival, _) in self.arrivals.take(&|_| true) {
@@ -148,12 +148,12 @@ impl Producer {
         }
     }
 
-    /// The names of some batches.
-    fn batches(&self, is_one: &dyn Fn(&ProducerBatch) -> bool) -> Vec<(String, PartitionIndex, u64)> {
+    /// The names of some batches. `None` of one: nor is any behind it in its queue.
+    fn batches(&self, is_one: &dyn Fn(&ProducerBatch) -> Option<bool>) -> Vec<(String, PartitionIndex, u64)> {
         let mut found = Vec::new();
         for (topic, held) in self.accumulator.topics.iter() {
             for (partition, queue) in held.queues.iter() {
-                let ones = queue.batches.iter().filter(|batch| is_one(batch));
+                let ones = queue.batches.iter().map_while(|batch| Some(is_one(batch)?.then_some(batch))).flatten();
                 found.extend(ones.map(|batch| (topic.clone(), *partition, batch.number)));
             }
         }

@@ -10,12 +10,14 @@ use crate::{
 
 /// Batches that are answered and still told of.
 const ENDED_MAX: usize = 12;
+/// Batches of one partition that are told of, each by itself.
+const QUEUED_MAX: usize = 64;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Pipeline {
     /// Records whose topic is being looked up, or that the buffer has no room for.
     pub arriving: u32,
-    /// By topic and partition, in the order in which they go.
+    /// By topic and partition, in the order in which they go; of a long queue its front.
     pub batches: Vec<PipelineBatch>,
     /// Those that were answered last, the newest behind.
     pub ended: Vec<EndedBatch>,
@@ -35,6 +37,8 @@ pub struct PipelineBatch {
     pub records: u32,
     pub bytes: u64,
     pub state: BatchState,
+    /// How many are behind it in its queue, told of or not.
+    pub behind: u32,
     /// How often it was sent.
     pub attempts: u32,
     /// What kept it from being answered last.
@@ -90,7 +94,8 @@ impl Producer {
         let mut batches = Vec::new();
         for (topic, held) in self.accumulator.topics.iter() {
             for (partition, queue) in held.queues.iter() {
-                batches.extend(queue.batches.iter().map(|batch| look_at(batch, topic, *partition)));
+                let front = queue.batches.iter().zip((0..queue.batches.len() as u32).rev()).take(QUEUED_MAX);
+                batches.extend(front.map(|(batch, behind)| look_at(batch, topic, *partition, behind)));
             }
         }
         let Past { ended, kept, refused, retried } = self.past.clone();
@@ -98,7 +103,7 @@ impl Producer {
     }
 }
 
-fn look_at(batch: &ProducerBatch, topic: &str, partition: PartitionIndex) -> PipelineBatch {
+fn look_at(batch: &ProducerBatch, topic: &str, partition: PartitionIndex, behind: u32) -> PipelineBatch {
     PipelineBatch {
         number: batch.number,
         topic: topic.to_owned(),
@@ -110,6 +115,7 @@ fn look_at(batch: &ProducerBatch, topic: &str, partition: PartitionIndex) -> Pip
             false if batch.is_full() || batch.attempts > 0 => BatchState::Waiting,
             false => BatchState::Open,
         },
+        behind,
         attempts: batch.attempts,
         problem: batch.problem.clone(),
     }

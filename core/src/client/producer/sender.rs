@@ -118,10 +118,7 @@ impl Producer {
                         continue;
                     }
                 };
-                // A topic made anew under its name has never seen what was sent to the other.
-                for batch in queue.batches.iter_mut().filter(|batch| !batch.is_under_way) {
-                    batch.stamp = batch.stamp.filter(|(_, sent_to)| *sent_to == place.topic_id);
-                }
+                queue.aim_at(place.topic_id);
                 let (Some(index), Some(address)) = (queue.next(), place.address.clone()) else { continue };
                 let number = queue.batches[index].number;
                 all.push(Next { address, place, topic: topic.clone(), partition, number, is_ready });

@@ -89,6 +89,18 @@ fn five_requests_are_under_way_and_more_wait() {
 }
 
 #[test]
+fn of_a_long_queue_the_front_is_told_and_how_long_it_is() {
+    let mut stage = Stage::with_configs(Script::default(), &[("batch.size", "0")]);
+    (0..5).for_each(|_| stage.script.next(Api::Produce, Reaction::Silence));
+    stage.ask(Question::Produce(records(&[&*"a".repeat(100); 1_000])));
+    let Ok(Reply::Pipeline(pipeline)) = stage.answer_to(Question::Pipeline) else { panic!("it is told") };
+    assert_eq!(
+        pipeline.batches.iter().map(|batch| batch.behind).collect::<Vec<_>>(),
+        Vec::from_iter((936..1_000).rev())
+    );
+}
+
+#[test]
 fn order_is_kept_when_the_first_of_many_is_lost() {
     let mut stage = Stage::new(Script::default());
     assert_eq!(produce(&mut stage, "first"), kept(0));
