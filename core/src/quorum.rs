@@ -47,7 +47,7 @@ pub use self::{
 };
 use crate::{
     error::ErrorCode,
-    ids::{BrokerId, LeaderEpoch, Offset, RequestId},
+    ids::{BrokerId, LEADER_EPOCH_MAX, LeaderEpoch, Offset, RequestId},
     rng::Rng,
     sorted::SortedSet,
     time::Instant,
@@ -147,6 +147,9 @@ impl Act {
         }
     }
 }
+
+/// No question takes a member further than this epoch at once: epochs never go back, and elections need some that are left.
+const LEAP_MAX: LeaderEpoch = LEADER_EPOCH_MAX / 2;
 
 /// What a turn of the quorum may use and adds to.
 #[derive(Debug)]
@@ -287,6 +290,9 @@ impl Quorum {
     }
 
     pub fn on_question(&mut self, scene: &mut Scene<'_>, request: RequestId, question: Question) {
+        if question.epoch() > LEAP_MAX.max(self.state.epoch + 1) {
+            return self.answer(scene, request, Err(ErrorCode::InvalidRequest));
+        }
         match question {
             Question::Vote { epoch, candidate, voter, last, is_pre_vote } => {
                 let said = self.on_vote(scene, epoch, (candidate, voter), last, is_pre_vote);
@@ -313,6 +319,9 @@ impl Quorum {
     pub fn on_answer(&mut self, scene: &mut Scene<'_>, from: BrokerId, ask: AskId, answer: Answer) {
         if !self.links.answered(from, ask) {
             return;
+        }
+        if answer.standing.epoch > LEADER_EPOCH_MAX {
+            return self.links.rest(from, scene.now + RETRY_BACKOFF);
         }
         // It may speak of another epoch than the one it was asked in.
         if self.learn(scene, answer.standing) {

@@ -72,6 +72,9 @@ pub(super) use self::{envelope::open, fetch_metadata::is_of_metadata_log};
 const METADATA_PARTITION: i32 = 0;
 /// `Uuid.METADATA_TOPIC_ID`.
 const METADATA_TOPIC_ID: Uuid = Uuid::from_bytes([0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1]);
+/// Of one voter, and bytes of a listener's name or host. All voters are in one record, which every member has to fetch.
+const ENDPOINTS_MAX: usize = 16;
+const ENDPOINT_NAME_MAX: usize = 255;
 /// The listener on which members talk to each other.
 pub const LISTENER_NAME: &str = "CONTROLLER";
 /// Of the quorum's protocol, that this build speaks. From 1 on the log names its voters.
@@ -291,8 +294,10 @@ pub(super) fn voter(
     versions: KRaftVersionFeature,
 ) -> Result<Voter, ErrorCode> {
     let is_reached = endpoints.iter().any(|endpoint| &*endpoint.name == LISTENER_NAME && endpoint.port > 0);
+    let is_short = |endpoint: &VoterEndpoint| endpoint.name.len().max(endpoint.host.len()) <= ENDPOINT_NAME_MAX;
+    let is_bounded = endpoints.len() <= ENDPOINTS_MAX && endpoints.iter().all(is_short);
     let voter = Voter { voter: key.id, directory: key.directory, endpoints, kraft_versions: versions };
-    if is_reached { Ok(voter) } else { Err(ErrorCode::InvalidRequest) }
+    if is_reached && is_bounded { Ok(voter) } else { Err(ErrorCode::InvalidRequest) }
 }
 
 /// What Kafka says when voters are not changed. `what`: "adding" or "removing" one.

@@ -116,9 +116,17 @@ impl Quorum {
     /// Stops leading. The epoch stays its own: nobody else may lead in it.
     pub(super) fn enter_resigned(&mut self, scene: &mut Scene<'_>) {
         let unaware = self.voters.ids().filter(|id| *id != self.me.id).collect();
+        let mut successors: Vec<BrokerId> = Vec::new();
+        let end_of = |id: &BrokerId| match &self.role {
+            Role::Leader(leader) => leader.progress.get(id).map(|progress| progress.end),
+            _ => None,
+        };
+        for id in self.voters.ids().filter(|id| *id != self.me.id) {
+            successors.insert(successors.partition_point(|before| end_of(before) >= end_of(&id)), id);
+        }
         let election_at = self.draw_election_at(scene);
         let state = self.state;
-        self.enter(scene, state, Role::Resigned(Resigned { election_at, unaware }));
+        self.enter(scene, state, Role::Resigned(Resigned { election_at, unaware, successors }));
     }
 
     /// The operator stops this member: a leader hands over.

@@ -23,11 +23,10 @@ impl Quorum {
 
     pub(super) fn tell_the_end(&mut self, scene: &mut Scene<'_>) {
         let Role::Resigned(resigned) = &self.role else { return };
+        let successors: Vec<_> = resigned.successors.iter().filter_map(|id| self.voters.key_of(*id)).collect();
         for id in resigned.unaware.iter().copied().collect::<Vec<_>>() {
             if self.links.is_free(id, scene.now) {
-                let successors = self.voters.ids().filter(|other| *other != self.me.id);
-                let successors = successors.filter_map(|other| self.voters.key_of(other)).collect();
-                let (epoch, leader) = (self.state.epoch, self.me.id);
+                let (epoch, leader, successors) = (self.state.epoch, self.me.id, successors.clone());
                 self.ask(scene, id, Question::EndQuorumEpoch { epoch, leader, successors });
             }
         }

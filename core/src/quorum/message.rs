@@ -54,6 +54,17 @@ pub enum Question {
     },
 }
 
+impl Question {
+    pub(super) fn epoch(&self) -> LeaderEpoch {
+        let (Self::Vote { epoch, .. }
+        | Self::BeginQuorumEpoch { epoch, .. }
+        | Self::EndQuorumEpoch { epoch, .. }
+        | Self::Fetch { epoch, .. }
+        | Self::FetchSnapshot { epoch, .. }) = self;
+        *epoch
+    }
+}
+
 /// What every answer says of its sender.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Standing {

@@ -47,6 +47,8 @@ pub const BATCH_BYTES_MAX: usize = 8 * 1024 * 1024;
 const UNCOMMITTED_MAX: Offset = 1_000_000;
 /// What one answer to Fetch or FetchSnapshot carries, one batch at least, and what is read at once.
 const READ_BYTES: u32 = 1024 * 1024;
+/// Of a dir's memory for batches this log takes one part in so many, and what is read at once at most.
+const HOT_SHARE: u64 = 64;
 
 /// What its owner has to do, or to know, in this order.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -293,7 +295,7 @@ impl MetadataLog {
                 self.log.on_committed(end);
                 let end = self.log.committed_end();
                 self.step(turn, dir, |quorum, scene| quorum.on_synced(scene, end));
-                self.log.evict_all_but(dir, u64::from(READ_BYTES));
+                self.log.evict_all_but(dir, u64::from(READ_BYTES).min(dir.options().hot_bytes_max / HOT_SHARE));
             }
             Mark::QuorumState(version) => {
                 while let Some((_, state)) = self.persisting.pop_front_if(|(of, _)| *of <= version) {

@@ -111,12 +111,12 @@ impl Quorum {
         if self.high_watermark > leader.epoch_start { Ok(()) } else { Err(ErrorCode::RequestTimedOut) }
     }
 
-    /// Whether an observer has all that was appended up to its last fetch but one.
-    pub fn is_caught_up(&self, key: ReplicaKey) -> bool {
-        match &self.role {
-            Role::Leader(leader) => leader.observers.get(&key).is_some_and(|progress| progress.caught_up_at.is_some()),
-            _ => false,
-        }
+    /// Whether an observer has all that was appended up to its last fetch but one, and still fetches: a majority that
+    /// needs one who is gone could not even remove it again.
+    pub fn is_caught_up(&self, now: Instant, key: ReplicaKey) -> bool {
+        let Role::Leader(leader) = &self.role else { return false };
+        let caught_up_at = leader.observers.get(&key).and_then(|progress| progress.caught_up_at);
+        caught_up_at.is_some_and(|at| at + self.options.fetch_timeout > now)
     }
 
     /// What the leader knows of everybody. `None`: this member does not lead.

@@ -101,6 +101,8 @@ pub struct Resigned {
     pub election_at: Instant,
     /// Voters that have not said that they know.
     pub unaware: SortedSet<BrokerId>,
+    /// The other voters, whoever had most of the log first: it is the likeliest to be elected.
+    pub successors: Vec<BrokerId>,
 }
 
 impl Role {

@@ -115,7 +115,6 @@ fn observers_find_the_leader_after_the_one_they_knew() {
 /// Of a question that means another voter nothing is applied, its epoch neither.
 #[test]
 fn who_is_not_meant_stays_as_it_is() {
-    let key = |id| ReplicaKey { id: BrokerId(id), directory: DirectoryId([id as u8; 16]) };
     let (mut rng, mut acts) = (Rng::new(1), Vec::new());
     let mut scene = Scene { now: Instant(0), rng: &mut rng, acts: &mut acts };
     let found = (ElectionState::default(), LogFacts::default());
@@ -209,4 +208,77 @@ fn an_answer_about_the_log_before_a_snapshot_is_not_heard() {
     let answer = Answer { standing: quorum.standing(), said: Ok(Said::BelowStart { snapshot }) };
     quorum.on_answer(&mut scene, leader, asked.expect("a first Fetch"), answer);
     assert!(scene.acts.is_empty(), "{:?}", scene.acts);
+}
+
+fn key(id: i32) -> ReplicaKey {
+    ReplicaKey { id: BrokerId(id), directory: DirectoryId([id as u8; 16]) }
+}
+
+/// Member 1 of three, which leads epoch 1 and has ten records of it.
+fn leader(scene: &mut Scene<'_>) -> Quorum {
+    let (voters, found) = (Voters::new([1, 2, 3].map(key)), (ElectionState::default(), LogFacts::default()));
+    let mut quorum = Quorum::open(QuorumOptions::default(), key(1), voters, found, scene);
+    quorum.enter_candidate(scene, 1, 0);
+    quorum.on_persisted(scene, 1);
+    quorum.on_vote_answer(scene, BrokerId(2), true);
+    quorum.on_persisted(scene, 2);
+    quorum.on_appended(scene, 1, 10);
+    quorum.on_synced(scene, 10);
+    assert!(quorum.is_leader());
+    quorum
+}
+
+fn fetch(id: i32, offset: Offset) -> Question {
+    Question::Fetch { epoch: 1, replica: key(id), from: LogPosition { epoch: 1, offset }, high_watermark: 0 }
+}
+
+/// It would be kept, and spread, and no election could follow it.
+#[test]
+fn no_question_takes_a_member_to_the_last_epochs() {
+    let (mut rng, mut acts) = (Rng::new(1), Vec::new());
+    let mut scene = Scene { now: Instant(0), rng: &mut rng, acts: &mut acts };
+    let mut quorum = leader(&mut scene);
+    let last = LogPosition::default();
+    let vote = |epoch| Question::Vote { epoch, candidate: key(2), voter: key(1), last, is_pre_vote: false };
+    for epoch in [LEAP_MAX + 1, LEADER_EPOCH_MAX, LeaderEpoch::MAX] {
+        let begin = Question::BeginQuorumEpoch { epoch, leader: BrokerId(2), voter: key(1) };
+        let fetch = Question::Fetch { epoch, replica: key(2), from: last, high_watermark: 0 };
+        for question in [vote(epoch), begin, fetch] {
+            scene.acts.clear();
+            quorum.on_question(&mut scene, RequestId(1), question);
+            let standing = Standing { epoch: 1, leader: Some(BrokerId(1)) };
+            let answer = Answer { standing, said: Err(ErrorCode::InvalidRequest) };
+            assert_eq!(*scene.acts, [Act::Answer { request: RequestId(1), answer }]);
+        }
+    }
+    // From as far as one can leap, elections go on.
+    for epoch in [LEAP_MAX, LEAP_MAX + 1] {
+        quorum.on_question(&mut scene, RequestId(1), vote(epoch));
+        assert_eq!(quorum.standing().epoch, epoch);
+    }
+}
+
+#[test]
+fn an_observer_that_fetches_no_more_is_not_caught_up() {
+    let (mut rng, mut acts) = (Rng::new(1), Vec::new());
+    let mut scene = Scene { now: Instant(0), rng: &mut rng, acts: &mut acts };
+    let mut quorum = leader(&mut scene);
+    quorum.on_question(&mut scene, RequestId(1), fetch(4, 10));
+    assert!(quorum.is_caught_up(scene.now + SECOND, key(4)));
+    assert!(!quorum.is_caught_up(scene.now + QuorumOptions::default().fetch_timeout, key(4)));
+}
+
+#[test]
+fn who_resigns_names_the_furthest_first() {
+    let (mut rng, mut acts) = (Rng::new(1), Vec::new());
+    let mut scene = Scene { now: Instant(0), rng: &mut rng, acts: &mut acts };
+    let mut quorum = leader(&mut scene);
+    quorum.on_question(&mut scene, RequestId(1), fetch(2, 4));
+    quorum.on_question(&mut scene, RequestId(2), fetch(3, 9));
+    quorum.resign(&mut scene);
+    let told = scene.acts.iter().filter_map(|act| match act {
+        Act::Ask { question: Question::EndQuorumEpoch { successors, .. }, .. } => Some(&successors[..]),
+        _ => None,
+    });
+    assert_eq!(told.collect::<Vec<_>>(), [[key(3), key(2)]; 2]);
 }

@@ -12,6 +12,7 @@
 //!
 //! Differs from Kafka
 //! - The new voter is not asked which versions it speaks: all members are of one build. `timeout_ms` is not heeded.
+//! - That it is alive is known by its fetches. More than 16 listeners, or a name or host of more than 255 bytes, is INVALID_REQUEST.
 
 use kafka_wire::{AddRaftVoterRequest, AddRaftVoterResponse};
 use kafka_wire_core::StrBytes;

@@ -39,7 +39,9 @@ impl Progress {
 impl Cluster {
     /// Writes a snapshot where enough was committed since the last one.
     pub(super) fn keep_snapshot(&mut self, turn: &mut Turn<'_>, broker: &mut Broker) {
-        let is_whole = self.incoming.is_none() && self.log.told_end() == self.progress.end.offset;
+        let end = self.progress.end.offset;
+        // Q9: a controller that decides has its records before they are read back, which may take a load.
+        let is_whole = self.incoming.is_none() && self.log.told_end() == end && self.controller.image_end() <= end;
         let is_due = self.progress.bytes >= self.options.snapshot_bytes && self.controller.pending() == 0;
         if is_due && is_whole && !self.controller.image().is_in_transaction() {
             // Where it cannot be now it can later: the log has everything.

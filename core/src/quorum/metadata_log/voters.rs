@@ -156,7 +156,7 @@ impl MetadataLog {
     /// Changes the voters. The answer (`Told::Answer`) waits until that is committed, most often.
     pub fn change_voters(&mut self, turn: &mut Turn<'_>, dir: &mut LogDir, request: RequestId, change: VoterChange) {
         let is_awaited = !matches!(change, VoterChange::Add { is_awaited: false, .. } | VoterChange::Update { .. });
-        let records = match self.records_for(change) {
+        let records = match self.records_for(turn.now.monotonic, change) {
             Ok(records) => records,
             Err(error) => return self.told_of_change(request, Err(error)),
         };
@@ -176,7 +176,7 @@ impl MetadataLog {
     }
 
     /// What the log has to say so that `change` happens. Nothing: it is so already.
-    fn records_for(&mut self, change: VoterChange) -> Result<Vec<ControlRecord>, ErrorCode> {
+    fn records_for(&mut self, now: Instant, change: VoterChange) -> Result<Vec<ControlRecord>, ErrorCode> {
         let quorum = self.quorum().ok_or(ErrorCode::NotLeaderOrFollower)?;
         if let VoterChange::Update { epoch, .. } = change {
             quorum.check_leads(epoch)?;
@@ -198,7 +198,7 @@ impl MetadataLog {
                     return Err(ErrorCode::InvalidRequest);
                 }
                 // One that has to read for long would hold up what everybody else commits.
-                if !quorum.is_caught_up(key_of(&voter)) {
+                if !quorum.is_caught_up(now, key_of(&voter)) {
                     return Err(ErrorCode::RequestTimedOut);
                 }
                 let at = voters.partition_point(|known| known.voter < voter.voter);

@@ -186,6 +186,12 @@ fn who_is_no_voter_is_refused() {
     update.cluster_id = None;
     let error_of = |told: &UpdateRaftVoterResponse| told.error_code;
     controller.expect_refused(&update, ErrorCode::VoterNotFound, error_of);
+    // So much that no follower could fetch it is as little taken as a little too much.
+    let (mut many, mut long) = (update.clone(), update.clone());
+    many.listeners = vec![update.listeners[0].clone(); 17];
+    long.listeners[0].host = "x".repeat(256).as_str().into();
+    controller.expect_refused(&many, ErrorCode::InvalidRequest, error_of);
+    controller.expect_refused(&long, ErrorCode::InvalidRequest, error_of);
 
     let mut removal = RemoveRaftVoterRequest::default();
     (removal.voter_id, removal.voter_directory_id) = (UNKNOWN, Uuid::from_bytes([7; 16]));
