@@ -148,7 +148,7 @@ pub struct Fatal {
 
 impl fmt::Display for Fatal {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}: {}", self.file, self.why)
+        if self.file.is_empty() { f.write_str(&self.why) } else { write!(f, "{}: {}", self.file, self.why) }
     }
 }
 

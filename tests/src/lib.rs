@@ -4,6 +4,7 @@ pub mod apache;
 pub mod asker;
 pub mod client;
 pub mod cpu;
+pub mod descriptors;
 pub mod effort;
 pub mod fuzz;
 pub mod host;

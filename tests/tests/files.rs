@@ -55,6 +55,34 @@ async fn a_full_disk_undoes_the_appends_of_a_commit() {
     storage.commit(vec![WriteOp::Remove { file: "log".into() }, append("log", 0, 4_000)], true).await.unwrap();
 }
 
+/// D5: a partition's first record and a new segment come with documents.
+#[tokio::test]
+async fn a_full_disk_refuses_a_commit_as_a_whole_whatever_comes_first_in_it() {
+    if !with_little_room("a_full_disk_refuses_a_commit_as_a_whole_whatever_comes_first_in_it") {
+        return;
+    }
+    let dir = tempfile::tempdir().unwrap();
+    let storage = FileStorage::open(dir.path()).unwrap();
+    storage.commit(vec![put("document", 10), append("log", 0, 3_000), append("old", 0, 10)], true).await.unwrap();
+    let before = storage.list(String::new()).await.unwrap();
+    for first in [
+        put("document", 20),
+        put("new/document", 20),
+        WriteOp::Remove { file: "old".into() },
+        WriteOp::Truncate { file: "old".into(), len: 1 },
+        WriteOp::Rename { from: "old".into(), to: "renamed".into() },
+    ] {
+        for last in [append("log", 3_000, 90_000), put("other", 90_000)] {
+            let why = storage.commit(vec![first.clone(), last], true).await.unwrap_err();
+            assert_eq!((why.outcome, why.kind), (Outcome::Definite, StorageErrorKind::NoSpace), "{first:?}: {why:?}");
+            assert_eq!(storage.list(String::new()).await.unwrap(), before);
+            assert_eq!(std::fs::read_dir(dir.path()).unwrap().count(), before.len() + 1, "and the lock");
+        }
+    }
+    storage.commit(vec![put("document", 30), put("document", 20), append("log", 3_000, 10)], true).await.unwrap();
+    assert_eq!(storage.load("document".into(), 0, 100).await.unwrap(), vec![8; 20]);
+}
+
 #[tokio::test]
 async fn what_cannot_be_undone_is_unknown_and_closes_the_dir_for_writing() {
     if !with_little_room("what_cannot_be_undone_is_unknown_and_closes_the_dir_for_writing") {
@@ -63,7 +91,7 @@ async fn what_cannot_be_undone_is_unknown_and_closes_the_dir_for_writing() {
     let dir = tempfile::tempdir().unwrap();
     let storage = FileStorage::open(dir.path()).unwrap();
     storage.commit(vec![put("document", 10), append("log", 0, 3_000)], true).await.unwrap();
-    let ops = vec![WriteOp::Remove { file: "document".into() }, append("log", 3_000, 9_000)];
+    let ops = vec![WriteOp::Remove { file: "document".into() }, append("document", 0, 9_000)];
     let why = storage.commit(ops, true).await.unwrap_err();
     assert_eq!((why.outcome, why.kind), (Outcome::Unknown, StorageErrorKind::NoSpace), "{why:?}");
     let why = storage.commit(vec![put("document", 1)], false).await.unwrap_err();
@@ -97,13 +125,15 @@ async fn what_is_not_ours_is_neither_listed_nor_in_the_way() {
     storage.commit(vec![append("a-0/log", 0, 1)], true).await.unwrap();
     drop(storage);
     // A document that got no name before the crash, and a link that leads out.
-    std::fs::write(dir.path().join(".put"), "half").unwrap();
+    std::fs::write(dir.path().join(".put3"), "half").unwrap();
+    std::fs::create_dir(dir.path().join("lost+found")).unwrap();
+    std::fs::write(dir.path().join("lost+found/#12"), "the system's").unwrap();
     std::os::unix::fs::symlink("/etc/hosts", dir.path().join("link")).unwrap();
     let storage = FileStorage::open(dir.path()).unwrap();
     let names: Vec<_> = storage.list(String::new()).await.unwrap().into_iter().map(|entry| entry.file).collect();
     assert_eq!(names, ["a-0/log".into()]);
     assert!(storage.load("link".into(), 0, 10).await.is_err());
-    assert!(!dir.path().join(".put").exists());
+    assert!(!dir.path().join(".put3").exists());
     // The last file takes its directory with it.
     storage.commit(vec![WriteOp::Remove { file: "a-0/log".into() }], true).await.unwrap();
     assert!(!dir.path().join("a-0").exists());

@@ -76,7 +76,7 @@ pub fn path(dir: &str, file: LogFile) -> FileName {
         LogFile::Checkpoint(offset, epoch) => format!("{dir}/{offset:020}-{epoch:010}.checkpoint"),
         LogFile::LeaderEpochs => format!("{dir}/leader-epoch-checkpoint"),
         LogFile::PartitionMetadata => format!("{dir}/{PARTITION_METADATA}"),
-        LogFile::Leftover => format!("{dir}/.deleted"),
+        LogFile::Leftover => format!("{dir}/{:020}.deleted", 0),
     }
     .into()
 }
@@ -111,7 +111,9 @@ pub fn parse(path: &str) -> Option<(&str, LogFile)> {
                 "txnindex" => LogFile::TransactionIndex(offset(stem)?),
                 "snapshot" => LogFile::Snapshot(offset(stem)?),
                 "checkpoint" if dir.starts_with(METADATA_TOPIC) => checkpoint_id(stem)?,
-                "deleted" | "cleaned" | "swap" | "part" => LogFile::Leftover,
+                "deleted" | "cleaned" | "swap" | "part" if name.get(..20).and_then(offset).is_some() => {
+                    LogFile::Leftover
+                }
                 _ => return None,
             }
         }
@@ -167,6 +169,7 @@ mod tests {
             "a-0/1.log",
             "a-0/09223372036854775807.log",
             "a-0/notes.txt",
+            "release-1/notes.part",
             "a-01/partition.metadata",
             "-1/x.log",
         ];

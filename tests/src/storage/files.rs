@@ -20,6 +20,7 @@ use futures::channel::oneshot;
 use ottla_core::{
     effect::{Entry, FileName, Outcome, StorageError, StorageErrorKind, WriteOp},
     host::Storage,
+    log::layout::parse_partition_dir,
 };
 use rustix::{
     fd::OwnedFd,
@@ -32,7 +33,7 @@ use crate::cpu::CpuClock;
 
 /// Held for as long as a host has the directory open. Its content means nothing.
 const LOCK: &str = ".lock";
-/// Where a document is written before it gets its name.
+/// With a number: where a document is written before it gets its name.
 const PUT: &str = ".put";
 
 /// One directory, open to this host alone.
@@ -72,28 +73,37 @@ enum ReadJob {
     List { prefix: String, done: oneshot::Sender<Result<Vec<Entry>, StorageError>> },
 }
 
+/// Makes `dir` if it is missing. No other host has it until what is given is dropped.
+pub fn lock(dir: &Path) -> Result<OwnedFd, CannotOpen> {
+    let cannot = |why: String| CannotOpen { dir: dir.to_owned(), why };
+    let words = |error: io::Error| cannot(error.to_string());
+    fs::create_dir_all(dir).map_err(words)?;
+    fs::read_dir(dir).map_err(words)?;
+    let mode = Mode::from_raw_mode(0o644);
+    let lock = rustix::fs::open(dir.join(LOCK), OFlags::RDWR | OFlags::CREATE | OFlags::CLOEXEC, mode);
+    let lock = lock.map_err(|errno| words(errno.into()))?;
+    match rustix::fs::flock(&lock, FlockOperation::NonBlockingLockExclusive) {
+        Ok(()) => Ok(lock),
+        Err(Errno::WOULDBLOCK) => Err(cannot("another host has it open".to_owned())),
+        Err(errno) => Err(words(errno.into())),
+    }
+}
+
 impl FileStorage {
     /// Opens `dir`, which is made if it is missing, and locks it against every other host.
     pub fn open(dir: &Path) -> Result<Self, CannotOpen> {
-        let cannot = |why: String| CannotOpen { dir: dir.to_owned(), why };
-        let words = |error: io::Error| cannot(error.to_string());
-        fs::create_dir_all(dir).map_err(words)?;
-        fs::read_dir(dir).map_err(words)?;
-        let mode = Mode::from_raw_mode(0o644);
-        let lock = rustix::fs::open(dir.join(LOCK), OFlags::RDWR | OFlags::CREATE | OFlags::CLOEXEC, mode);
-        let lock = lock.map_err(|errno| words(errno.into()))?;
-        match rustix::fs::flock(&lock, FlockOperation::NonBlockingLockExclusive) {
-            Ok(()) => {}
-            Err(Errno::WOULDBLOCK) => return Err(cannot("another host has it open".to_owned())),
-            Err(errno) => return Err(words(errno.into())),
-        }
+        let lock = lock(dir)?;
+        let words = |error: io::Error| CannotOpen { dir: dir.to_owned(), why: error.to_string() };
         let open_root = || {
             rustix::fs::open(dir, OFlags::RDONLY | OFlags::DIRECTORY | OFlags::CLOEXEC, Mode::empty())
                 .map_err(|errno| words(errno.into()))
         };
-        match fs::remove_file(dir.join(PUT)) {
-            Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(words(error)),
-            _ => {}
+        for found in fs::read_dir(dir).map_err(words)?.flatten() {
+            let is_staged =
+                |name: &str| name.strip_prefix(PUT).is_some_and(|rest| rest.bytes().all(|byte| byte.is_ascii_digit()));
+            if found.file_name().to_str().is_some_and(is_staged) {
+                fs::remove_file(found.path()).map_err(words)?;
+            }
         }
         let mut writer = Writer::new(open_root()?);
         let reader = Reader::new(open_root()?);
@@ -182,6 +192,11 @@ impl<Job> Drop for Worker<Job> {
 /// Whoever asked may have stopped waiting.
 fn answer<T>(done: oneshot::Sender<T>, result: T) {
     let _ = done.send(result);
+}
+
+/// Whether an entry of the log dir itself is the host's or the system's, which may not even let us read it.
+fn is_anothers(name: &str) -> bool {
+    name == "lost+found" || name.starts_with('.') && parse_partition_dir(name).is_none()
 }
 
 fn gone() -> StorageError {

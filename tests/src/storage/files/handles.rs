@@ -9,8 +9,11 @@ use rustix::{
     io::Errno,
 };
 
-/// Files kept open at once.
-const HANDLES_MAX: usize = 64;
+use crate::descriptors;
+
+/// Files kept open at once; and of the descriptors of a process, which several brokers share, one in so many at most.
+const HANDLES_MAX: u64 = 64;
+const SHARE: u64 = 32;
 
 #[derive(Debug)]
 pub(super) struct Handle {
@@ -36,7 +39,7 @@ impl Handles {
     pub(super) fn get(&mut self, root: &OwnedFd, file: &FileName, flags: OFlags) -> Result<&mut Handle, Errno> {
         self.clock += 1;
         if !self.open.contains_key(file) {
-            if self.open.len() >= HANDLES_MAX {
+            if self.open.len() as u64 >= HANDLES_MAX.min(descriptors::limit() / SHARE) {
                 self.close_oldest()?;
             }
             let flags = flags | OFlags::WRONLY | OFlags::CLOEXEC | OFlags::NOFOLLOW;

@@ -7,7 +7,7 @@ use rustix::{
     io::Errno,
 };
 
-use super::refused;
+use super::{is_anothers, refused};
 use bytes::Bytes;
 use ottla_core::host::check_name;
 
@@ -51,28 +51,29 @@ impl Reader {
         let dir = prefix.rsplit_once('/').map_or("", |(dir, _)| dir);
         // A prefix that could not begin any name must not lead out of the directory.
         if dir.is_empty() || check_name(&format!("{dir}/x")).is_ok() {
-            self.walk(dir, &mut entries).map_err(|errno| refused(dir, errno))?;
+            self.walk(dir, &mut entries)?;
         }
         entries.retain(|entry| entry.file.starts_with(prefix));
         entries.sort_by(|a, b| a.file.cmp(&b.file));
         Ok(entries)
     }
 
-    fn walk(&self, dir: &str, entries: &mut Vec<Entry>) -> Result<(), Errno> {
+    fn walk(&self, dir: &str, entries: &mut Vec<Entry>) -> Result<(), StorageError> {
         let path = if dir.is_empty() { "." } else { dir };
+        let fail = |errno| refused(path, errno);
         let flags = OFlags::RDONLY | OFlags::DIRECTORY | OFlags::CLOEXEC | OFlags::NOFOLLOW;
         let fd = match rustix::fs::openat(self.root.as_fd(), path, flags, Mode::empty()) {
             Ok(fd) => fd,
             // Removed meanwhile, or never there.
             Err(Errno::NOENT | Errno::NOTDIR) => return Ok(()),
-            Err(errno) => return Err(errno),
+            Err(errno) => return Err(fail(errno)),
         };
-        for found in Dir::read_from(&fd)? {
-            let found = found?;
+        for found in Dir::read_from(&fd).map_err(fail)? {
+            let found = found.map_err(fail)?;
             // Every name we make is UTF-8; what is not is none of ours.
             let Ok(component) = found.file_name().to_str() else { continue };
             let name = if dir.is_empty() { component.to_owned() } else { format!("{dir}/{component}") };
-            if component == "." || component == ".." {
+            if component == "." || component == ".." || dir.is_empty() && is_anothers(component) {
                 continue;
             }
             match kind_and_len(fd.as_fd(), component) {
@@ -81,7 +82,7 @@ impl Reader {
                     entries.push(Entry { file: name.into(), len });
                 }
                 Ok(_) | Err(Errno::NOENT) => {}
-                Err(errno) => return Err(errno),
+                Err(errno) => return Err(refused(&name, errno)),
             }
         }
         Ok(())

@@ -1,6 +1,13 @@
 //! Commits, one after the other.
+//!
+//! A full disk has to refuse a commit as a whole, or the dir could not even be read from then on. So all that takes room is done
+//! first, which can be taken back: appends, and documents under a name of ours. What cannot be waits until that is over. Nobody
+//! sees the difference: an append waits for all that is about its file, and a crash leaves files independent of each other.
 
-use std::{collections::BTreeSet, io::IoSlice};
+use std::{
+    collections::BTreeSet,
+    io::{IoSlice, Write},
+};
 
 use bytes::Bytes;
 use ottla_core::effect::{FileName, Frame, Outcome, StorageError, StorageErrorKind, WriteOp};
@@ -11,10 +18,12 @@ use rustix::{
     io::Errno,
 };
 
-use super::{PUT, handles::Handles, refused};
+use super::{PUT, handles::Handles, is_anothers, refused};
 
 /// Slices handed to one vectored write. The kernel takes 1024.
 const SLICES_MAX: usize = 256;
+/// What most file systems hand out room in.
+const BLOCK_BYTES: u64 = 4096;
 
 #[derive(Debug)]
 pub(super) struct Writer {
@@ -37,6 +46,23 @@ enum Undo {
     Impossible,
 }
 
+/// A commit under way.
+#[derive(Default)]
+struct Work<'a> {
+    undo: Vec<Undo>,
+    /// Ops that cannot be taken back, in their order. A document is under the name `staged` gives its place among all ops.
+    waiting: Vec<(usize, &'a WriteOp)>,
+    /// What they are about.
+    names: BTreeSet<&'a str>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Order {
+    RoomFirst,
+    /// What is removed makes room for what follows, at the price that a failure cannot be taken back.
+    AsGiven,
+}
+
 impl Writer {
     pub(super) fn new(root: OwnedFd) -> Self {
         Self { root, handles: Handles::default(), dirty_dirs: BTreeSet::new(), adopted: None, broken: None }
@@ -51,11 +77,11 @@ impl Writer {
         if self.adopted.is_none() {
             self.adopted = Some(self.adopt().map_err(|errno| self.enter_broken(refused("sync", errno)))?);
         }
-        let mut undo = Vec::new();
-        for op in ops {
-            if let Err(why) = self.apply(op, &mut undo) {
-                return Err(self.take_back(why, undo));
+        match self.apply_all(&ops, Order::RoomFirst) {
+            Err(why) if why.kind == StorageErrorKind::NoSpace && self.broken.is_none() && self.makes_room(&ops) => {
+                self.apply_all(&ops, Order::AsGiven)?;
             }
+            applied => applied?,
         }
         if sync && let Err(errno) = self.sync() {
             return Err(self.enter_broken(refused("sync", errno)));
@@ -67,17 +93,83 @@ impl Writer {
     /// only. It has to be on the disk before anything that builds on it can be.
     fn adopt(&self) -> Result<u32, Errno> {
         let flags = OFlags::RDONLY | OFlags::DIRECTORY | OFlags::CLOEXEC;
-        rustix::fs::openat(&self.root, ".", flags, Mode::empty()).and_then(sync_below)
+        rustix::fs::openat(&self.root, ".", flags, Mode::empty()).and_then(|root| sync_below(root, true))
     }
 
-    fn apply(&mut self, op: WriteOp, undo: &mut Vec<Undo>) -> Result<(), StorageError> {
+    /// Whether what the ops remove or replace takes as much room as they write.
+    fn makes_room(&self, ops: &[WriteOp]) -> bool {
+        let freed = ops.iter().map(|op| match op {
+            WriteOp::Remove { file } | WriteOp::Put { file, .. } => {
+                self.stat(file).map_or(0, |stat| stat.st_size as u64)
+            }
+            WriteOp::Append { .. } | WriteOp::Truncate { .. } | WriteOp::Rename { .. } => 0,
+        });
+        let needed = ops.iter().map(|op| match op {
+            WriteOp::Append { bytes, .. } => bytes.len(),
+            WriteOp::Put { bytes, .. } => bytes.len() as u64,
+            WriteOp::Remove { .. } | WriteOp::Truncate { .. } | WriteOp::Rename { .. } => 0,
+        });
+        let blocks = |bytes: u64| bytes.div_ceil(BLOCK_BYTES);
+        freed.map(blocks).sum::<u64>() >= needed.map(blocks).sum()
+    }
+
+    fn apply_all(&mut self, ops: &[WriteOp], order: Order) -> Result<(), StorageError> {
+        let mut work = Work::default();
+        let applied = ops.iter().enumerate().try_for_each(|op| {
+            self.begin(op, &mut work)?;
+            if order == Order::AsGiven { self.finish(&mut work) } else { Ok(()) }
+        });
+        applied.and_then(|()| self.finish(&mut work)).map_err(|why| {
+            for (index, op) in ops.iter().enumerate() {
+                if let WriteOp::Put { file, .. } = op {
+                    self.unstage(index);
+                    // It may have been made for this document alone.
+                    let _ = self.entry_left(file);
+                }
+            }
+            self.take_back(why, work.undo)
+        })
+    }
+
+    /// Does as much of an op as can be taken back.
+    fn begin<'a>(&mut self, (index, op): (usize, &'a WriteOp), work: &mut Work<'a>) -> Result<(), StorageError> {
         match op {
-            WriteOp::Append { file, at, bytes } => self.append(&file, at, &bytes, undo),
-            WriteOp::Truncate { file, len } => self.truncate(&file, len, undo).map_err(|errno| refused(&file, errno)),
-            WriteOp::Rename { from, to } => self.rename(&from, &to, undo).map_err(|errno| refused(&from, errno)),
-            WriteOp::Remove { file } => self.remove(&file, undo).map_err(|errno| refused(&file, errno)),
-            WriteOp::Put { file, bytes } => self.put(&file, &bytes, undo).map_err(|errno| refused(&file, errno)),
+            WriteOp::Append { file, at, bytes } => {
+                if work.names.contains(&**file) {
+                    self.finish(work)?;
+                }
+                return self.append(file, *at, bytes, &mut work.undo);
+            }
+            WriteOp::Put { file, bytes } => {
+                // One that is replaced at once has shown that there is room for it, and needs it no longer.
+                let is_replaced =
+                    |(_, last): &mut (_, &WriteOp)| matches!(last, WriteOp::Put { file: of, .. } if of == file);
+                if let Some((before, _)) = work.waiting.pop_if(is_replaced) {
+                    self.unstage(before);
+                }
+                self.stage(index, bytes).and_then(|()| self.make_dirs(file)).map_err(|errno| refused(file, errno))?;
+                work.names.insert(file);
+            }
+            WriteOp::Truncate { file, .. } | WriteOp::Remove { file } => _ = work.names.insert(file),
+            WriteOp::Rename { from, to } => work.names.extend([&**from, &**to]),
         }
+        work.waiting.push((index, op));
+        Ok(())
+    }
+
+    /// Does all that waits.
+    fn finish(&mut self, Work { undo, waiting, names }: &mut Work<'_>) -> Result<(), StorageError> {
+        names.clear();
+        waiting.drain(..).try_for_each(|(index, op)| {
+            let (file, done) = match op {
+                WriteOp::Append { file, .. } => (file, Ok(())),
+                WriteOp::Truncate { file, len } => (file, self.truncate(file, *len, undo)),
+                WriteOp::Rename { from, to } => (from, self.rename(from, to, undo)),
+                WriteOp::Remove { file } => (file, self.remove(file, undo)),
+                WriteOp::Put { file, .. } => (file, self.put(index, file, undo)),
+            };
+            done.map_err(|errno| refused(file, errno))
+        })
     }
 
     fn append(&mut self, file: &FileName, at: u64, bytes: &Frame, undo: &mut Vec<Undo>) -> Result<(), StorageError> {
@@ -147,17 +239,21 @@ impl Writer {
         self.entry_left(file)
     }
 
-    fn put(&mut self, file: &FileName, bytes: &Bytes, undo: &mut Vec<Undo>) -> Result<(), Errno> {
+    fn stage(&self, index: usize, bytes: &Bytes) -> Result<(), Errno> {
         let flags = OFlags::WRONLY | OFlags::CREATE | OFlags::TRUNC | OFlags::CLOEXEC;
-        let fd = rustix::fs::openat(self.root.as_fd(), PUT, flags, Mode::from_raw_mode(0o644))?;
-        let written = write_all(&fd, std::slice::from_ref(bytes), 0).and_then(|()| rustix::fs::fdatasync(&fd));
-        let named = written
-            .and_then(|()| self.make_dirs(file))
-            .and_then(|()| rustix::fs::renameat(&self.root, PUT, &self.root, file.as_ref()));
-        if let Err(errno) = named {
-            let _ = rustix::fs::unlinkat(&self.root, PUT, AtFlags::empty());
-            return Err(errno);
-        }
+        let fd = rustix::fs::openat(self.root.as_fd(), staged(index), flags, Mode::from_raw_mode(0o644))?;
+        write_all(&fd, std::slice::from_ref(bytes), 0).and_then(|()| rustix::fs::fdatasync(&fd))
+    }
+
+    /// What cannot be removed now is at the next start.
+    fn unstage(&self, index: usize) {
+        let _ = rustix::fs::unlinkat(&self.root, staged(index), AtFlags::empty());
+    }
+
+    fn put(&mut self, index: usize, file: &FileName, undo: &mut Vec<Undo>) -> Result<(), Errno> {
+        // Its directory may have gone since, with the last file in it.
+        self.make_dirs(file)?;
+        rustix::fs::renameat(&self.root, staged(index), &self.root, file.as_ref())?;
         undo.push(Undo::Impossible);
         self.handles.close(file);
         self.dirty_dirs.insert(parent(file).to_owned());
@@ -243,6 +339,8 @@ impl Writer {
     }
 
     fn enter_broken(&mut self, why: StorageError) -> StorageError {
+        // Clients are told no more than KAFKA_STORAGE_ERROR.
+        let _ = writeln!(std::io::stderr(), "a log dir is offline until its broker starts again: {}", why.detail);
         self.broken = Some(why.detail.clone());
         self.handles.close_all();
         StorageError { outcome: Outcome::Unknown, ..why }
@@ -250,14 +348,17 @@ impl Writer {
 }
 
 /// Syncs every file in `dir` and below, then the directories that name them. Gives how many files there were.
-fn sync_below(dir: OwnedFd) -> Result<u32, Errno> {
+fn sync_below(dir: OwnedFd, is_root: bool) -> Result<u32, Errno> {
     let mut files = 0;
     for found in Dir::read_from(&dir)? {
         let found = found?;
         let (name, kind) = (found.file_name(), found.file_type());
         let open = |flags| rustix::fs::openat(&dir, name, OFlags::RDONLY | OFlags::CLOEXEC | flags, Mode::empty());
         match kind {
-            FileType::Directory if name != c"." && name != c".." => files += sync_below(open(OFlags::DIRECTORY)?)?,
+            _ if is_root && name.to_str().is_ok_and(is_anothers) => {}
+            FileType::Directory if name != c"." && name != c".." => {
+                files += sync_below(open(OFlags::DIRECTORY)?, false)?
+            }
             FileType::RegularFile => {
                 rustix::fs::fdatasync(open(OFlags::NOFOLLOW)?)?;
                 files += 1;
@@ -278,6 +379,10 @@ fn check_names(op: &WriteOp) -> Result<(), StorageError> {
         | WriteOp::Put { file, .. } => check_name(file),
         WriteOp::Rename { from, to } => check_name(from).and_then(|()| check_name(to)),
     }
+}
+
+fn staged(index: usize) -> String {
+    format!("{PUT}{index}")
 }
 
 fn parent(file: &str) -> &str {
