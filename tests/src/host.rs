@@ -4,6 +4,7 @@ mod clock;
 mod cluster;
 mod command;
 mod connection;
+mod data_dir;
 mod line;
 mod low_water;
 mod neighbours;

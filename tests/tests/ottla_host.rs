@@ -1,7 +1,8 @@
 //! The program `ottla-host`, from outside.
 
 use std::{
-    io::{BufRead, BufReader, Read},
+    io::{BufRead, BufReader, Read, Write},
+    path::Path,
     process::{Command, Stdio},
     sync::{
         Arc,
@@ -138,13 +139,67 @@ fn what_cannot_be_had_is_one_line_and_exit_code_2() {
         (&["--port", "0", "--processes"], "--processes needs --data"),
         (&["--port", "0", "--processes", "--data", locked.to_str().unwrap()], "another host has it open"),
     ];
-    for (arguments, expected) in cases {
-        let output = command(arguments).output().unwrap();
-        let said = String::from_utf8(output.stderr).unwrap();
-        assert_eq!(output.status.code(), Some(2), "{arguments:?}: {said}");
-        assert!(said.contains(expected) && said.lines().count() == 1, "{arguments:?} said `{said}`");
-        assert!(output.stdout.is_empty());
-    }
+    cases.iter().for_each(|(arguments, expected)| assert_refused(arguments, expected));
+}
+
+fn assert_refused(arguments: &[&str], expected: &str) {
+    let output = command(arguments).output().unwrap();
+    let said = String::from_utf8(output.stderr).unwrap();
+    assert_eq!(output.status.code(), Some(2), "{arguments:?}: {said}");
+    assert!(said.contains(expected) && said.lines().count() == 1, "{arguments:?} said `{said}`");
+    assert!(output.stdout.is_empty());
+}
+
+/// Other voters would know of no topic, and the brokers would remove their logs.
+#[test]
+fn a_data_directory_is_for_the_quorum_that_it_was_made_with() {
+    let (several, one) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
+    let on = |dir: &Path, arguments: &str| format!("--port 0 --data {} {arguments}", dir.display());
+    let start = |line: String| Program::start(HOST, &line.split(' ').collect::<Vec<_>>());
+    let refuse = |line: String, why: &str| assert_refused(&line.split(' ').collect::<Vec<_>>(), why);
+    let program = start(on(several.path(), "--brokers 2 --voters 2"));
+    refuse(on(several.path(), "--brokers 2 --voters 2"), "another host has it open");
+    program.stop();
+    refuse(on(several.path(), "--brokers 2 --controllers 1"), "made with `--voters 2`, not with `--brokers 2 --c");
+    refuse(on(several.path(), "--brokers 3"), "made with `--voters 2`, not with `--voters 3`");
+    refuse(on(several.path(), "--brokers 1"), "made for several brokers");
+    // It may grow, and any log dir says which cluster it is.
+    std::fs::rename(several.path().join("broker-1"), one.path().join("aside")).unwrap();
+    let id = |dir: &Path| std::fs::read_to_string(dir.join("meta.properties")).unwrap();
+    let id = |dir: &Path| id(dir).lines().find(|line| line.starts_with("cluster.id")).unwrap().to_owned();
+    start(on(several.path(), "--brokers 3 --voters 2")).stop();
+    assert_eq!(id(&several.path().join("broker-3")), id(&one.path().join("aside")));
+
+    let one = one.path().join("alone");
+    start(on(&one, "--brokers 1")).stop();
+    refuse(on(&one, "--brokers 3"), "made for one broker");
+}
+
+#[test]
+fn connections_leave_descriptors_for_the_log_dir() {
+    let dir = tempfile::tempdir().unwrap();
+    let mut shell = Command::new("sh");
+    shell.args(["-c", "ulimit -n 64; exec \"$@\"", "sh", HOST, "--port", "0"]);
+    let program = Program::spawn(shell.args(["--config", "log.flush.interval.messages=1", "--data"]).arg(dir.path()));
+    let mut client = program.connect();
+    let mut idle: Vec<_> = (0..64).map(|_| std::net::TcpStream::connect(program.address()).unwrap()).collect();
+    let last = idle.last_mut().unwrap();
+    last.set_read_timeout(Some(Duration::from_secs(30))).unwrap();
+    assert_eq!(last.read(&mut [0]).unwrap(), 0, "one too many is closed");
+    create(&mut client);
+    assert_eq!(produce_one(&mut client), 0);
+}
+
+#[test]
+fn it_goes_on_when_nobody_listens_any_more() {
+    let mut child =
+        command(&["--port", "0"]).stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
+    BufReader::new(child.stdout.take().unwrap()).read_line(&mut String::new()).unwrap();
+    child.stdin.take().unwrap().write_all(b"pause 1\n\xff\nkill -2147483648\n").unwrap();
+    let mut said = String::new();
+    BufReader::new(child.stderr.take().unwrap()).read_line(&mut said).unwrap();
+    child.kill().and_then(|()| child.wait()).unwrap();
+    assert_eq!(said, "ottla-host: there is no broker -2147483648\n");
 }
 
 /// A host that takes commands.

@@ -1,23 +1,16 @@
 //! Brokers of one cluster, each with a door for clients and one for its peers, on a thread of its own or in a process.
 
-use std::{
-    net::SocketAddr,
-    path::{Path, PathBuf},
-    sync::Arc,
-    time::Duration,
-};
+use std::{net::SocketAddr, path::PathBuf, sync::Arc, time::Duration};
 
 use ottla_core::{
-    broker::peer::LISTENER_NAME,
     effect::Address,
     host::MemoryStorage,
     ids::{BrokerId, TopicId},
-    log::layout::META_PROPERTIES,
 };
 
 use super::{
     CannotStart, Command, Host, Membership, Neighbours, OnReady, OnRecovery, Options, Panicked, Stop, StorageOption,
-    Verb, address_of, port::HeldPort, process::Process, running::Running,
+    Verb, address_of, data_dir::DataDir, port::HeldPort, process::Process, running::Running,
 };
 
 /// What a cluster is started with.
@@ -67,6 +60,8 @@ pub struct Cluster {
     /// Those that run on threads of this process.
     neighbours: Neighbours,
     on_told: OnTold,
+    /// Of several nodes that keep files.
+    data: Option<DataDir>,
 }
 
 /// A node's place, whether or not it runs.
@@ -99,35 +94,36 @@ impl Cluster {
         let peers = ports.iter().zip(1..).map(|((_, peers), id)| (BrokerId(id), address_of(peers.address())));
         let peers: Vec<(BrokerId, Address)> = peers.collect();
         let voting = if controllers == 0 { 0..voters } else { brokers..brokers + controllers };
-        let membership = match peers.len() {
-            1 => None,
-            _ => Some(Membership {
-                cluster_id: cluster_id(dir.as_deref())?,
-                peers,
-                voters: voting.map(|index| BrokerId(i32::from(index) + 1)).collect(),
-                is_broker: true,
-            }),
+        let quorum = match controllers {
+            0 => format!("--voters {voters}"),
+            _ => format!("--brokers {brokers} --controllers {controllers}"),
         };
+        let data = match &dir {
+            Some(dir) => DataDir::open(dir, (peers.len() > 1).then_some(&quorum)).map_err(CannotStart::Storage)?,
+            None => None,
+        };
+        let membership = (peers.len() > 1).then(|| Membership {
+            cluster_id: data.as_ref().and_then(|data| data.cluster_id.clone()).unwrap_or_else(new_cluster_id),
+            peers,
+            voters: voting.map(|index| BrokerId(i32::from(index) + 1)).collect(),
+            is_broker: true,
+        });
         let neighbours = Neighbours::default();
-        let mut cluster = Self { seats: Vec::new(), brokers, program, neighbours, on_told };
+        let mut cluster = Self { seats: Vec::new(), brokers, program, neighbours, on_told, data };
         let mut racks = racks.iter().cycle();
         for ((clients, peers), id) in ports.into_iter().zip(1..) {
             let is_broker = id <= i32::from(brokers);
-            let role = if is_broker { "broker" } else { "controller" };
-            let storage = match &dir {
-                None => StorageOption::Memory(MemoryStorage::default()),
-                Some(dir) if membership.is_none() => StorageOption::Files(dir.clone()),
-                Some(dir) => StorageOption::Files(dir.join(format!("{role}-{id}"))),
+            let storage = match (&cluster.data, &dir) {
+                (Some(data), _) => {
+                    let log_dir = data.place(id, is_broker, [clients.address(), peers.address()]);
+                    StorageOption::Files(log_dir.map_err(CannotStart::Storage)?)
+                }
+                (None, Some(dir)) => StorageOption::Files(dir.clone()),
+                (None, None) => StorageOption::Memory(MemoryStorage::default()),
             };
             let rack = racks.next().map(|rack| ("broker.rack".to_owned(), rack.clone()));
             let (port, configs) = (clients.address().port(), configs.iter().cloned().chain(rack).collect());
             let membership = membership.clone().map(|membership| Membership { is_broker, ..membership });
-            if let (Some(dir), Some(_)) = (&dir, &membership) {
-                let log_dir = dir.join(format!("{role}-{id}"));
-                let properties = properties(id, is_broker, &log_dir, [clients.address(), peers.address()]);
-                std::fs::create_dir_all(dir).map_err(CannotStart::Platform)?;
-                std::fs::write(log_dir.with_extension("properties"), properties).map_err(CannotStart::Platform)?;
-            }
             let options = Options { id: BrokerId(id), port, storage, configs, membership };
             cluster.seats.push(Seat { options, clients, _peers: peers, life: 0, state: State::Down });
         }
@@ -161,7 +157,8 @@ impl Cluster {
     /// Why it cannot be done, in words.
     pub fn carry_out(&mut self, command: Command) -> Result<(), String> {
         let Command { verb, broker } = command;
-        let index = usize::try_from(broker - 1).ok().filter(|index| *index < self.seats.len());
+        let index =
+            usize::try_from(broker).ok().and_then(|id| id.checked_sub(1)).filter(|index| *index < self.seats.len());
         let index = index.ok_or_else(|| format!("there is no broker {broker}"))?;
         let is_down = match (&mut self.seats[index].state, verb) {
             (State::Up(running), Verb::Pause) => {
@@ -244,19 +241,6 @@ impl Cluster {
     }
 }
 
-/// What Kafka's tools read of a node beside its log dir: `kafka-metadata-quorum add-controller` takes it as its config.
-fn properties(id: i32, is_broker: bool, log_dir: &Path, [clients, peers]: [SocketAddr; 2]) -> String {
-    let (roles, door) = match is_broker {
-        true => ("broker,controller", format!("PLAINTEXT://{clients},")),
-        false => ("controller", String::new()),
-    };
-    format!(
-        "process.roles={roles}\nnode.id={id}\nlisteners={door}{LISTENER_NAME}://{peers}\n\
-         controller.listener.names={LISTENER_NAME}\nlog.dirs={}\n",
-        log_dir.display()
-    )
-}
-
 fn on_thread(options: &Options, life: u32, neighbours: &Neighbours, on_told: &OnTold) -> Result<Host, CannotStart> {
     let id = options.id;
     // Lives as long as the broker's thread does, however that ends.
@@ -283,15 +267,7 @@ impl Drop for Ending {
     }
 }
 
-/// The one that the first broker's log dir was made for, else a new one.
-fn cluster_id(dir: Option<&Path>) -> Result<String, CannotStart> {
-    let file = dir.map(|dir| dir.join("broker-1").join(META_PROPERTIES));
-    let found = match file.map(std::fs::read_to_string) {
-        Some(Ok(text)) => text.lines().find_map(|line| line.strip_prefix("cluster.id=").map(str::to_owned)),
-        Some(Err(why)) if why.kind() != std::io::ErrorKind::NotFound => return Err(CannotStart::Platform(why)),
-        _ => None,
-    };
+fn new_cluster_id() -> String {
     let half = |name: &str| std::hash::BuildHasher::hash_one(&std::hash::RandomState::new(), name);
-    let random = || TopicId((u128::from(half("high")) << 64 | u128::from(half("low"))).to_be_bytes()).to_string();
-    Ok(found.unwrap_or_else(random))
+    TopicId((u128::from(half("high")) << 64 | u128::from(half("low"))).to_be_bytes()).to_string()
 }

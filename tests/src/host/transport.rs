@@ -26,6 +26,7 @@ use super::{
     line::Line,
     neighbours::{End, Neighbour, Neighbours, OpenDoor},
 };
+use crate::descriptors::is_needed_for_files;
 
 /// Connections at once. One more is closed as soon as it is there.
 const CONNECTIONS_MAX: usize = 4096;
@@ -64,7 +65,7 @@ impl<Call: 'static> HostTransport<Call> {
     pub async fn accept(&self, listener: TcpListener, kind: Listener) {
         loop {
             match listener.accept().await {
-                Ok(_) if self.0.open.borrow().len() >= CONNECTIONS_MAX => {}
+                Ok((stream, _)) if self.0.open.borrow().len() >= CONNECTIONS_MAX || is_needed_for_files(&stream) => {}
                 Ok((stream, peer)) => {
                     let peer = peer.to_string();
                     self.open(stream, |connection| Input::Opened { connection, listener: kind, peer });

@@ -4,7 +4,7 @@ mod arguments;
 mod broker;
 
 use std::{
-    io::{BufRead, Write},
+    io::{BufRead, Write, stderr, stdin, stdout},
     process::ExitCode,
     sync::Arc,
     time::Duration,
@@ -12,21 +12,28 @@ use std::{
 
 use arguments::{Arguments, Only};
 use clap::Parser;
-use ottla_tests::host::{Cluster, ClusterOptions, Command, Panicked, Told, broker_config, is_inert};
+use nix::sys::signal::{SIGTTIN, SigSet};
+use ottla_tests::{
+    descriptors,
+    host::{Cluster, ClusterOptions, Command, Panicked, Told, broker_config, is_inert},
+};
 use tokio::{
     runtime,
     signal::unix::{Signal, SignalKind, signal},
     sync::{mpsc, oneshot},
-    time::Instant,
+    time::{Instant, timeout},
 };
 
 /// What was asked for cannot be had.
 const REFUSED: u8 = 2;
 /// Ended by a signal before it was done, as shells count it (128 + SIGINT).
 const INTERRUPTED: i32 = 130;
+/// How long a start may take without a word.
+const SILENCE: Duration = Duration::from_secs(10);
 
 fn main() -> ExitCode {
     let Arguments { only, cluster } = Arguments::parse();
+    descriptors::raise_limit();
     let runtime = match runtime::Builder::new_current_thread().enable_all().build() {
         Ok(runtime) => runtime,
         Err(why) => return refuse(&why.to_string()),
@@ -39,7 +46,7 @@ fn main() -> ExitCode {
 }
 
 fn refuse(why: &str) -> ExitCode {
-    eprintln!("ottla-host: {why}");
+    complain(why);
     ExitCode::from(REFUSED)
 }
 
@@ -72,28 +79,31 @@ async fn serve(options: ClusterOptions) -> ExitCode {
     signals.unless_interrupted(all_stopped(&mut cluster, &mut heard)).await
 }
 
-/// Whoever waits for the line may read from a pipe.
+/// Whoever waits for the line may read from a pipe, and close it once it has `ready`.
 fn say(line: &str) {
-    println!("{line}");
-    let _ = std::io::stdout().flush();
+    let _ = writeln!(stdout(), "{line}").and_then(|()| stdout().flush());
 }
 
 fn complain(why: impl std::fmt::Display) {
-    eprintln!("ottla-host: {why}");
+    let _ = writeln!(stderr(), "ottla-host: {why}");
 }
 
 async fn all_ready(cluster: &mut Cluster, heard: &mut mpsc::UnboundedReceiver<Told>) -> Result<(), ExitCode> {
     let mut missing = cluster.nodes();
     let mut say_at = Instant::now() + Duration::from_secs(1);
     while missing > 0 {
-        let Some(told) = heard.recv().await else { return Err(ExitCode::FAILURE) };
+        let Ok(told) = timeout(SILENCE, heard.recv()).await else {
+            complain(format_args!("{missing} of {} nodes do not serve yet", cluster.nodes()));
+            continue;
+        };
+        let Some(told) = told else { return Err(ExitCode::FAILURE) };
         match cluster.on_told(told) {
             Some(Told::Ready(_)) => missing -= 1,
             Some(Told::CannotStart(_, why)) => return Err(refuse(&why)),
             // Says on stderr how far a recovery is that takes longer than a second, once a second.
             Some(Told::Recovering(done, total)) if Instant::now() >= say_at => {
                 say_at = Instant::now() + Duration::from_secs(1);
-                eprintln!("recovering: {} of {} MB", done / 1_000_000, total / 1_000_000);
+                let _ = writeln!(stderr(), "recovering: {} of {} MB", done / 1_000_000, total / 1_000_000);
             }
             Some(Told::Ended(..) | Told::Killed(..)) => {
                 complain(Panicked);
@@ -154,7 +164,14 @@ fn carry_out(cluster: &mut Cluster, line: &str) {
 fn lines() -> mpsc::UnboundedReceiver<String> {
     let (line, lines) = mpsc::unbounded_channel();
     std::thread::spawn(move || {
-        std::io::stdin().lock().lines().map_while(Result::ok).try_for_each(|read| line.send(read))
+        // Who reads a terminal from the background is stopped, with all its brokers. So the read fails instead.
+        let _ = SigSet::from(SIGTTIN).thread_block();
+        for read in stdin().lock().lines() {
+            match read {
+                Ok(read) => _ = line.send(read),
+                Err(_) => std::thread::sleep(Duration::from_secs(1)),
+            }
+        }
     });
     lines
 }
