@@ -35,14 +35,19 @@ pub struct HotBatch {
 impl HotBatch {
     /// Keeps `batch`, already placed, by reference or (a small one) by copy.
     pub fn new(batch: &Batch, header: &BatchHeader) -> Self {
-        let (mut head, mut body) = (batch.header_bytes().clone(), batch.body_bytes().clone());
+        let (head, body) = (batch.header_bytes().clone(), batch.body_bytes().clone());
+        let mut kept = Self { base_offset: header.base_offset, last_offset: header.last_offset(), head, body };
         if batch.size() < COPIED_BYTES {
-            let mut both = BytesMut::with_capacity(batch.size());
-            both.extend_from_slice(&head);
-            both.extend_from_slice(&body);
-            (head, body) = (both.freeze(), Bytes::new());
+            kept.copy();
         }
-        Self { base_offset: header.base_offset, last_offset: header.last_offset(), head, body }
+        kept
+    }
+
+    fn copy(&mut self) {
+        let mut both = BytesMut::with_capacity(self.size() as usize);
+        both.extend_from_slice(&self.head);
+        both.extend_from_slice(&self.body);
+        (self.head, self.body) = (both.freeze(), Bytes::new());
     }
 
     pub fn size(&self) -> u64 {
@@ -140,6 +145,17 @@ impl Hot {
         Some(number)
     }
 
+    /// The last batch lets go of the buffer that it came in.
+    pub fn copy_last(&mut self) {
+        let last = self.runs.back_mut().and_then(|run| match &mut run.batches {
+            Batches::Open(batches) => batches.last_mut(),
+            Batches::Sealed(batches) => Arc::make_mut(batches).last_mut(),
+        });
+        if let Some(last) = last {
+            last.copy();
+        }
+    }
+
     /// Drops the run if it is the first and ends at or below `committed`. Gives the bytes that became free; `None` while
     /// it has to stay.
     pub fn evict(&mut self, number: u64, committed: Offset) -> Option<u64> {
@@ -229,5 +245,32 @@ impl Hot {
         let skip =
             self.runs.get(first).map_or(0, |run| run.batches().partition_point(|batch| batch.last_offset < from));
         self.runs.range(first.min(self.runs.len())..).flat_map(|run| run.batches()).skip(skip)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{
+        record::{BatchBuilder, Compression},
+        time::Timestamp,
+    };
+
+    #[test]
+    fn the_last_batch_lets_go_of_its_buffer_in_an_open_run_and_in_a_sealed_one() {
+        let mut hot = Hot::default();
+        for len in [COPIED_BYTES, RUN_BYTES as usize] {
+            let mut builder = BatchBuilder::new(Compression::None);
+            builder.append(Timestamp(1), None, Some(&vec![7; len]), &[]);
+            let mut sent = Frame::default();
+            builder.finish(None).push_to(&mut sent);
+            let buffer = Bytes::from(sent.to_bytes().to_vec());
+            let kept = Batch::parse(buffer.clone()).map(|batch| HotBatch::new(&batch, batch.header()));
+            hot.push(kept.unwrap());
+            assert!(!buffer.is_unique());
+            hot.copy_last();
+            assert!(buffer.is_unique());
+            assert_eq!(hot.runs[0].batches().last().unwrap().head, buffer);
+        }
     }
 }

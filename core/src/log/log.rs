@@ -423,6 +423,11 @@ impl Log {
         freed.is_some()
     }
 
+    /// The batch that was appended last lets go of the buffer that it came in.
+    pub(crate) fn copy_last(&mut self) {
+        self.hot.copy_last();
+    }
+
     /// Gives memory back, of what is committed and beyond `bytes`.
     pub(crate) fn evict_all_but(&mut self, dir: &mut LogDir, bytes: u64) {
         while self.hot.cost() > bytes {

@@ -165,6 +165,11 @@ impl Partition {
         &self.log
     }
 
+    /// The batch that was appended last lets go of the buffer that it came in.
+    pub fn copy_last(&mut self) {
+        self.log.copy_last();
+    }
+
     pub fn config(&self) -> &Arc<TopicConfig> {
         &self.config
     }

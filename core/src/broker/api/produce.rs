@@ -44,7 +44,7 @@ use crate::{
     ids::*,
     log::{Appended, Origin},
     record::{Batch, BatchError, BatchHeader, Compression},
-    replica::AppendRefused,
+    replica::{AppendRefused, Partition},
     time::Timestamp,
     trace::event::CloseReason,
     turn::Turn,
@@ -177,7 +177,7 @@ impl Topics {
     ) -> Handled {
         let ProduceRequest { acks, timeout, topics, transactional_id } = request;
         let terms = Terms { acks, has_transactional_id: transactional_id.is_some(), verified };
-        let keeps = Keeps::of(&topics, frame_bytes);
+        let (keeps, hot_before) = (Keeps::of(&topics, frame_bytes), self.dir.hot_bytes());
         let mut answer = ProduceAnswer { topics: Vec::with_capacity(topics.len()) };
         let mut awaited = Vec::new();
         for ProduceTopic { name, id, partitions } in topics {
@@ -206,6 +206,12 @@ impl Topics {
                 produced.push(Produced { partition, result, failed: None, log_start, leader });
             }
             answer.topics.push(ProducedTopic { name, id, partitions: produced });
+        }
+        // What was refused or here already is as dead a weight as what is no record.
+        if keeps.buffer && self.dir.hot_bytes().saturating_sub(hot_before) * 2 < frame_bytes {
+            awaited
+                .iter()
+                .for_each(|Awaited { id, .. }| self.partitions.get_mut(*id).into_iter().for_each(Partition::copy_last));
         }
         if acks == 0 {
             return if answer.has_refused() { Handled::Close(CloseReason::Acks0Failed) } else { Handled::Silent };
