@@ -438,10 +438,11 @@ impl Broker {
             if touched.is_empty() {
                 break;
             }
+            let mut released = self.waits.produce.on_touched(turn, &self.topics, &touched);
+            released.extend(self.waits.fetch.on_touched(turn, &mut self.topics, &touched));
+            self.answer_all(turn, released);
             for id in touched {
-                let mut released = self.waits.produce.on_touched(turn, &self.topics, id);
-                released.extend(self.waits.fetch.on_touched(turn, &mut self.topics, id));
-                released.extend(self.groups.on_touched(turn, &mut self.topics, id));
+                let mut released = self.groups.on_touched(turn, &mut self.topics, id);
                 released.extend(self.transactions.on_touched(turn, &mut self.topics, id));
                 self.answer_all(turn, released);
             }

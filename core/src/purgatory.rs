@@ -57,9 +57,14 @@ impl<K: Copy + Ord, T> Purgatory<K, T> {
     }
 
     /// Takes every item watching `key` for which `ready` holds, in order of parking.
-    pub fn release(&mut self, key: K, mut ready: impl FnMut(&mut T) -> bool) -> Vec<T> {
-        let tickets: Vec<Ticket> =
-            self.watched.range((key, Ticket(0))..=(key, Ticket(u64::MAX))).map(|&(_, ticket)| ticket).collect();
+    pub fn release(&mut self, key: K, ready: impl FnMut(&mut T) -> bool) -> Vec<T> {
+        self.release_any([key], ready)
+    }
+
+    /// As `release`, of several keys. An item is asked once, however many of them it watches: it looks at all that it waits for.
+    pub fn release_any(&mut self, keys: impl IntoIterator<Item = K>, mut ready: impl FnMut(&mut T) -> bool) -> Vec<T> {
+        let watching = |key| self.watched.range((key, Ticket(0))..=(key, Ticket(u64::MAX))).map(|&(_, ticket)| ticket);
+        let tickets: SortedSet<Ticket> = keys.into_iter().flat_map(watching).collect();
         tickets
             .into_iter()
             .filter(|ticket| self.parked.get_mut(ticket).is_some_and(|parked| ready(&mut parked.item)))
@@ -117,6 +122,20 @@ impl<K: Copy + Ord, T> Purgatory<K, T> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn an_item_is_asked_once_for_all_its_keys() {
+        let mut purgatory = Purgatory::default();
+        purgatory.park(Instant(10), vec![3], "a");
+        purgatory.park(Instant(10), vec![1, 2, 3], "b");
+        purgatory.park(Instant(10), vec![4], "c");
+        let mut asked = Vec::new();
+        let released = purgatory.release_any([1, 2, 3], |item| {
+            asked.push(*item);
+            *item == "a"
+        });
+        assert_eq!((asked, released), (vec!["a", "b"], vec!["a"]));
+    }
 
     #[test]
     fn an_item_leaves_once_by_whichever_comes_first() {

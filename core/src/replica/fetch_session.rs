@@ -4,7 +4,7 @@
 //! A partition whose reader knows all there is is *quiet*: the session passes it over until something happens to it. So a
 //! Fetch costs what changed, not what is in its session.
 //!
-//! Differs from Kafka: a session gives way to a new one only once it was idle for `EVICTION`, never for being small; and
+//! Differs from Kafka: a session gives way to a follower's, or once it was idle for `EVICTION`, never for being small; and
 //! the partitions of all sessions together are bounded. A reader without a session is served in full.
 
 mod session;
@@ -62,7 +62,7 @@ pub const NO_WATERMARK: Offset = Offset::MAX;
 impl FetchPosition {
     /// Whether an answer to the one is one to the other.
     pub fn is_same_place(&self, other: &Self) -> bool {
-        Self { high_watermark: NO_WATERMARK, ..*self } == Self { high_watermark: NO_WATERMARK, ..*other }
+        *self == Self { high_watermark: self.high_watermark, log_start: self.log_start, ..*other }
     }
 
     /// Whether the reader wants to hear of `high_watermark` at once: it has what lies below it, and does not know that.
@@ -186,7 +186,6 @@ impl FetchSessions {
         if !may_be_kept {
             self.remove(session);
         }
-        let room = PARTITIONS_MAX.saturating_sub(self.partitions);
         let found = self.sessions.get_mut(&session).ok_or(ErrorCode::FetchSessionIdNotFound)?;
         if found.epoch != epoch {
             return Err(ErrorCode::InvalidFetchSessionEpoch);
@@ -195,11 +194,16 @@ impl FetchSessions {
             return Err(ErrorCode::FetchSessionTopicIdError);
         }
         let before = found.len();
-        found.update(&mut self.quiet, named, forgotten, before + room);
-        let after = found.len();
+        found.update(&mut self.quiet, named, forgotten);
+        let (after, reader) = (found.len(), found.reader);
         (found.last_used, found.epoch, found.parked) = (now, epoch_after(found.epoch), None);
         let (context, partitions) = (FetchContext::Incremental { session, epoch: found.epoch }, found.due());
         self.partitions = self.partitions + after - before;
+        // Whoever was not told that a partition found no room would wait for it for ever.
+        if !self.make_room(now, (session, reader), (0, 0)) {
+            self.remove(session);
+            return Err(ErrorCode::FetchSessionIdNotFound);
+        }
         if after == 0 {
             self.remove(session);
             return Ok((FetchContext::Sessionless, Vec::new()));
@@ -215,7 +219,7 @@ impl FetchSessions {
         reader: SessionReader,
         partitions: Vec<(FetchKey, FetchPosition, Told)>,
     ) -> i32 {
-        if self.partitions + partitions.len() > PARTITIONS_MAX || !self.make_room(now) {
+        if !self.make_room(now, (0, reader), (1, partitions.len())) {
             return 0;
         }
         let id = loop {
@@ -281,17 +285,18 @@ impl FetchSessions {
         }
     }
 
-    fn make_room(&mut self, now: Instant) -> bool {
-        if self.sessions.len() < self.sessions_max as usize {
-            return true;
+    /// Whether there is room for so many more sessions and partitions, once others have given way to `reader` and its session.
+    fn make_room(&mut self, now: Instant, (own, reader): (i32, SessionReader), more: (usize, usize)) -> bool {
+        let gives_way = |session: &&Session| {
+            let is_lesser = reader.replica.is_some() && session.reader.replica.is_none();
+            session.id != own && (is_lesser || now.since(session.last_used) > EVICTION)
+        };
+        while self.sessions.len() + more.0 > self.sessions_max as usize || self.partitions + more.1 > PARTITIONS_MAX {
+            let oldest = self.sessions.values().filter(gives_way).min_by_key(|session| session.last_used);
+            let Some(oldest) = oldest.map(|session| session.id) else { return false };
+            self.remove(oldest);
         }
-        let oldest = self.sessions.iter().min_by_key(|(_, session)| session.last_used);
-        let Some((&id, session)) = oldest else { return true };
-        let may_go = now.since(session.last_used) > EVICTION;
-        if may_go {
-            self.remove(id);
-        }
-        may_go
+        true
     }
 }
 

@@ -88,7 +88,10 @@ impl Fetcher {
             return None;
         }
         if let Some((until, me)) = throttle {
-            self.rest_all(until, |id| partition(id).is_some_and(|partition| partition.is_throttled(me)));
+            // The throttle may be raised or taken away meanwhile.
+            self.rest_all(until.min(now + BACKOFF), |id| {
+                partition(id).is_some_and(|partition| partition.is_throttled(me))
+            });
         }
         if self.session_epoch == 0 {
             self.told.clear();

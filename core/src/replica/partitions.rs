@@ -145,6 +145,9 @@ impl Partitions {
         if is_due(&mut self.retention_at, now, config.retention_check) {
             let shortened = |(id, of): (&TopicPartition, &mut Partition)| of.apply_retention(turn, dir).then_some(*id);
             moved.extend(self.partitions.iter_mut().filter_map(shortened));
+            // A leader deletes records as far as its followers say that they have.
+            let moved = moved.iter().filter_map(|id| Some((*id, self.partitions.get(id)?)));
+            moved.for_each(|(id, partition)| self.replication.touch(id, partition));
         }
         if is_due(&mut self.expiration_at, now, EXPIRATION_CHECK) {
             for partition in self.partitions.values_mut() {

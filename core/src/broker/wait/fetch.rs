@@ -136,13 +136,18 @@ impl FetchWaits {
         Handled::Parked
     }
 
-    /// Something happened to the partition: records, a new start, its end.
-    pub fn on_touched(&mut self, turn: &mut Turn<'_>, topics: &mut Topics, id: TopicPartition) -> Released {
-        for ticket in self.sessions.touch(id) {
-            self.parked.watch(ticket, id);
+    /// Something happened to these partitions: records, a new start, their end.
+    pub fn on_touched(
+        &mut self,
+        turn: &mut Turn<'_>,
+        topics: &mut Topics,
+        ids: &SortedSet<TopicPartition>,
+    ) -> Released {
+        for &id in ids.iter() {
+            self.sessions.touch(id).into_iter().for_each(|ticket| self.parked.watch(ticket, id));
         }
         let (mut all_found, sessions) = (Vec::new(), &self.sessions);
-        let done = self.parked.release(id, |fetching| {
+        let done = self.parked.release_any(ids.iter().copied(), |fetching| {
             fetching.look_again(sessions);
             let found = topics.read_all(turn.now.monotonic, fetching);
             let is_done = !found.cold.is_empty() || found.is_enough_for(fetching);

@@ -16,6 +16,7 @@ use crate::{
     error::ErrorCode,
     ids::*,
     purgatory::Purgatory,
+    sorted::SortedSet,
     trace::{Event, event::WaitReason},
     turn::Turn,
 };
@@ -132,9 +133,9 @@ impl ProduceWaits {
         Handled::Parked
     }
 
-    /// Something happened to the partition.
-    pub fn on_touched(&mut self, turn: &mut Turn<'_>, topics: &Topics, id: TopicPartition) -> Released {
-        let done = self.parked.release(id, |produce| produce.settle(turn, topics));
+    /// Something happened to these partitions.
+    pub fn on_touched(&mut self, turn: &mut Turn<'_>, topics: &Topics, ids: &SortedSet<TopicPartition>) -> Released {
+        let done = self.parked.release_any(ids.iter().copied(), |produce| produce.settle(turn, topics));
         done.into_iter()
             .map(|produce| {
                 turn.note(Event::RequestReleased { request: produce.ask.request, expired: false });

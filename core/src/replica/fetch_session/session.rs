@@ -47,17 +47,9 @@ impl Session {
         self.partitions.len()
     }
 
-    pub fn update(
-        &mut self,
-        quiet: &mut Quiet,
-        named: Vec<(FetchKey, FetchPosition)>,
-        forgotten: Vec<FetchKey>,
-        partitions_max: usize,
-    ) {
+    pub fn update(&mut self, quiet: &mut Quiet, named: Vec<(FetchKey, FetchPosition)>, forgotten: Vec<FetchKey>) {
         for (key, position) in named {
-            if self.partitions.len() < partitions_max || self.partitions.contains_key(&key) {
-                self.put(quiet, key, position);
-            }
+            self.put(quiet, key, position);
         }
         for key in forgotten {
             self.wake(quiet, &key);

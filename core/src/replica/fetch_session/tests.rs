@@ -115,6 +115,43 @@ fn a_full_cache_lets_go_of_the_idle_only() {
     assert_eq!((sessions.len() as u32, sessions.partitions as u32), (SESSIONS_MAX, SESSIONS_MAX));
 }
 
+/// Gives the id of a session of so many partitions, 0 for none.
+fn open(sessions: &mut FetchSessions, now: Instant, replica: Option<BrokerId>, partitions: usize) -> i32 {
+    let told = (0..partitions as i32).map(|partition| (key(partition), POSITION, QUIET)).collect();
+    sessions.open(now, &mut Rng::new(now.0), SessionReader { by_id: false, replica }, told)
+}
+
+#[test]
+fn no_partition_is_left_out_for_want_of_room_and_followers_go_first() {
+    let (mut sessions, small) = opened();
+    let follower = open(&mut sessions, Instant(1), Some(BrokerId(2)), 1);
+    let large = open(&mut sessions, Instant(2), None, PARTITIONS_MAX - 4);
+    assert_eq!(open(&mut sessions, Instant(3), None, 1), 0);
+    assert_eq!(sessions.begin(Instant(4), ask(small, 1, &[3], &[])), Err(ErrorCode::FetchSessionIdNotFound));
+    assert_eq!((sessions.contains(small), sessions.partitions()), (false, PARTITIONS_MAX - 3));
+
+    let (_, partitions) = sessions.begin(Instant(5), ask(follower, 1, &[1, 2, 3, 4], &[])).unwrap();
+    assert_eq!((order(partitions), sessions.contains(large)), (vec![0, 1, 2, 3, 4], false));
+}
+
+#[test]
+fn who_is_idle_gives_way_for_partitions_too_and_anybody_to_a_follower() {
+    let mut sessions = FetchSessions::new(2);
+    let large = open(&mut sessions, Instant(1), None, PARTITIONS_MAX);
+    let later = Instant(2) + EVICTION;
+    let small = [1, 2].map(|micros| open(&mut sessions, Instant(later.0 + micros), None, 1));
+    assert_eq!([large, small[0], small[1]].map(|id| sessions.contains(id)), [false, true, true]);
+    assert_ne!(open(&mut sessions, Instant(later.0 + 3), Some(BrokerId(2)), 1), 0);
+    assert_eq!(small.map(|id| sessions.contains(id)), [false, true]);
+}
+
+/// A follower's own retention may move its start while its leader tells it of another.
+#[test]
+fn an_answer_is_for_a_place_wherever_the_log_begins() {
+    assert!(POSITION.is_same_place(&FetchPosition { log_start: 2, high_watermark: 1, ..POSITION }));
+    assert!(!POSITION.is_same_place(&FetchPosition { offset: 2, ..POSITION }));
+}
+
 #[test]
 fn epochs_wrap_to_one() {
     assert_eq!((epoch_after(0), epoch_after(i32::MAX)), (1, 1));
