@@ -102,7 +102,11 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
     await tab.click('.groups button', 'Remove one');
     await tab.has('.group .badge', 'Empty');
     await tab.choose('.reset [name=to]', 'shift');
+    await tab.fill('.reset [name=by]', '-3');
+    await tab.driver.press('Enter');
+    await tab.has('.reset td', '→ 17');
     await tab.fill('.reset [name=by]', '-5');
+    expect(await tab.look(`return root.querySelectorAll('.reset button.primary').length`)).toBe(0);
     await tab.driver.press('Enter');
     await tab.has('.reset td', '→ 15');
     expect(await violations(tab)).toEqual([]);

@@ -22,6 +22,8 @@ export class ResetForm extends Screen {
   #to: Reset['to'] = 'earliest';
   #plan: Step[] | undefined;
   #failure: Failure | undefined;
+  /** Raised whenever the fields may say something else than what is being planned. */
+  #turn = 0;
 
   protected override sources(): Changing[] {
     return [...super.sources(), this.grouping];
@@ -35,7 +37,7 @@ export class ResetForm extends Screen {
       ${
         members.length > 0
           ? html`<p class="quiet-words">${text('reset.has-members')}</p>`
-          : html`<form aria-label=${label} @submit=${this.#onSubmit} @keydown=${guardComposition}>
+          : html`<form aria-label=${label} @submit=${this.#onSubmit} @input=${this.#forget} @keydown=${guardComposition}>
             <div class="row">${this.#fields()}<button>${text('reset.preview')}</button></div>
             ${this.#failure ? html`<p class="failure"><span aria-hidden="true">!</span> ${failureWords(this.#failure)}</p>` : nothing}
             ${this.#plan ? this.#preview(this.#plan) : nothing}
@@ -47,8 +49,7 @@ export class ResetForm extends Screen {
   #fields() {
     const choose = (event: Event) => {
       this.#to = (event.target as HTMLSelectElement).value as Reset['to'];
-      this.#plan = undefined;
-      this.requestUpdate();
+      this.#forget();
     };
     const more = {
       earliest: nothing,
@@ -93,16 +94,25 @@ export class ResetForm extends Screen {
       </p>`;
   }
 
+  /** A plan is of what the fields said when it was made. */
+  #forget = () => {
+    this.#turn++;
+    this.#failure = this.#plan = undefined;
+    this.requestUpdate();
+  };
+
   #onSubmit = async (event: SubmitEvent) => {
     event.preventDefault();
     const { cluster } = this.session;
     if (!cluster) return;
-    this.#failure = this.#plan = undefined;
+    this.#forget();
+    const turn = this.#turn;
     try {
       const reset = resetOf(this.#to, new FormData(event.target as HTMLFormElement));
-      this.#plan = await planReset(cluster, await cluster.topics(), this.group.offsets, reset);
+      const plan = await planReset(cluster, await cluster.topics(), this.group.offsets, reset);
+      if (turn === this.#turn) this.#plan = plan;
     } catch (error) {
-      this.#failure = failureOf(error);
+      if (turn === this.#turn) this.#failure = failureOf(error);
     }
     this.requestUpdate();
   };
