@@ -120,6 +120,22 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
     await tab.has('.groups .empty');
   });
 
+  test('the preview of a group that is deleted goes with it', async () => {
+    await tab.look(`await ottla.cluster.createTopic({ name: 'twice', partitions: 1 });
+      const admin = new ottla.cluster.client.Kafka().admin();
+      for (const groupId of ['one', 'other'])
+        await admin.setOffsets({ groupId, offsets: [{ topic: 'twice', partition: 0, offset: 0n }] });`);
+    await tab.show('groups');
+    await tab.has('.group + .group');
+    await tab.click('.reset summary');
+    await tab.click('.reset button', 'Preview');
+    await tab.has('.reset td', '→ 0');
+    await tab.click('.group button.danger');
+    await tab.click('dialog button.danger');
+    await tab.until('one to be left', `return root.querySelectorAll('.group').length === 1`);
+    expect(await tab.look(`return root.querySelectorAll('.reset td').length`)).toBe(0);
+  });
+
   test('a record that is written is on three brokers, and the page says why', async () => {
     await tab.look(`await ottla.cluster.createTopic({ name: 'seen', partitions: 1 })`);
     await tab.has('#topic option', 'seen');

@@ -9,6 +9,7 @@ import { plainText } from '../../visible.js';
 import { confirm } from '../dialog.js';
 import { failureWords, shownText } from '../fragments.js';
 import { glossary } from '../glossary.js';
+import { rolling } from '../rolling.js';
 import { Screen } from '../screen.js';
 import { MEMBERS_MAX, NAME_MAX, type Grouping } from './grouping.js';
 import { offsetTable } from './offset-table.js';
@@ -36,7 +37,7 @@ export class GroupCard extends Screen {
         <p class="buttons">${this.#buttons()}</p>
         ${members > 0 && groups.length > 0 ? html`<p class="quiet-words">${text('groups.shown')}</p>` : nothing}
         ${failure ? html`<p class="failure" role="alert"><span aria-hidden="true">!</span> ${failureWords(failure)}</p>` : nothing}
-        ${groups.length === 0 ? html`<p class="card empty">${text(members > 0 ? 'groups.joining' : 'groups.empty')}</p>` : groups.map(group => this.#group(group))}
+        ${groups.length === 0 ? html`<p class="card empty">${text(members > 0 ? 'groups.joining' : 'groups.empty')}</p>` : this.#groups(groups)}
         ${glossary(TERMS.map(term => [text(`term.${term}`), text(`term.${term}.words`)]))}
       </section>
     `;
@@ -58,6 +59,15 @@ export class GroupCard extends Screen {
           : nothing
       }
       <button @click=${() => void grouping.look()}>${text('groups.look')}</button>`;
+  }
+
+  /** By their ids: a form holds a plan, which must not pass to the group that moves up into its place. */
+  #groups(groups: readonly Group[]) {
+    return rolling(
+      groups,
+      ({ id }) => id,
+      group => this.#group(group),
+    );
   }
 
   #group(group: Group) {
