@@ -3,7 +3,7 @@
 import { OttlaError } from '../public/error.js';
 import type { RunningCluster } from './cluster.js';
 import { api, CreatePartitions, DeleteGroups, DescribeConfigs, type Api } from './wire/apis.js';
-import { array, int16, int32, nullableArray, nullableString, string, struct } from './wire/types.js';
+import { array, int16, int32, nullableArray, nullableString, string, struct, Unfit } from './wire/types.js';
 import { Asking } from './wire/asking.js';
 import { nameOf } from './wire/errors.js';
 
@@ -71,6 +71,8 @@ async function ask<Q, A>(cluster: RunningCluster, api: Api<Q, A>, question: Q, b
   const asking = new Asking(cluster);
   try {
     return await asking.ask(api, question, broker);
+  } catch (error) {
+    throw error instanceof Unfit ? new OttlaError('out-of-range', error.message) : error;
   } finally {
     asking.close();
   }

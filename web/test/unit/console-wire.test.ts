@@ -1,7 +1,11 @@
 import { expect, test } from 'vitest';
+import { addPartitions, moveReplicas } from '../../src/internal/administration.js';
+import type { RunningCluster } from '../../src/internal/cluster.js';
 import * as apis from '../../src/internal/wire/apis.js';
-import { Reader, Writer } from '../../src/internal/wire/types.js';
+import { int16, int32, int64, int8, Reader, uint16, Unfit, Writer } from '../../src/internal/wire/types.js';
 import answers from '../console/fixtures/answers.json' with { type: 'json' };
+import { replaying } from '../console/replay.js';
+import { tell } from '../console/tell.js';
 
 /** Of each API the largest answer that brokers gave, behind its length, number and tags. */
 const LARGEST = Object.entries(apis).flatMap(([name, api]) => {
@@ -21,4 +25,32 @@ test.each(LARGEST)('%s is read whole and written as it was, and refused where it
   expect(Buffer.from(to.written).equals(bytes)).toBe(true);
   for (let end = 0; end < Math.min(bytes.length, 2_000); end++)
     expect(() => api.answer.read(new Reader(bytes.subarray(0, end)))).toThrow(RangeError);
+});
+
+test('a number is written as it is, or not at all', () => {
+  for (const [type, least, most] of [
+    [int8, -128, 127],
+    [int16, -32_768, 32_767],
+    [uint16, 0, 65_535],
+    [int32, -2_147_483_648, 2_147_483_647],
+  ] as const) {
+    for (const value of [least, most]) {
+      const to = new Writer();
+      type.write(to, value);
+      expect(type.read(new Reader(to.written))).toBe(value);
+    }
+    for (const value of [least - 1, most + 1, 0.5, NaN]) expect(() => type.write(new Writer(), value)).toThrow(Unfit);
+  }
+  for (const value of [-(2n ** 63n), 2n ** 63n - 1n]) int64.write(new Writer(), value);
+  for (const value of [-(2n ** 63n) - 1n, 2n ** 63n]) expect(() => int64.write(new Writer(), value)).toThrow(Unfit);
+});
+
+test('the page and the console refuse such a number, and ask no broker', async () => {
+  // It fails in other words if it is asked anything.
+  const cluster = replaying([]) as RunningCluster;
+  const refusal = { code: 'out-of-range' };
+  await expect(addPartitions(cluster, 'orders', 2 ** 32 + 5)).rejects.toMatchObject(refusal);
+  await expect(moveReplicas(cluster, 'orders', 0, [2 ** 32 + 1])).rejects.toMatchObject(refusal);
+  const { out, code } = await tell('kafka-topics --create --topic orders --partitions 4294967299', cluster);
+  expect([code, ...out]).toEqual([1, expect.stringContaining('4294967299 is not a whole number from')]);
 });

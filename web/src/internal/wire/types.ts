@@ -1,5 +1,7 @@
 /** Kafka's types as requests carry them: each reads and writes itself. The "compact" ones, which all flexible versions use. */
 
+import { Thrown } from './errors.js';
+
 export interface Type<T> {
   read(from: Reader): T;
   write(to: Writer, value: T): void;
@@ -79,15 +81,25 @@ export class Writer {
   }
 }
 
+/** A number that its field cannot hold. Cut to fit, it would be another one, and brokers would do as that says. */
+export class Unfit extends Thrown {
+  constructor(value: number | bigint, least: number | bigint, most: number | bigint) {
+    super('java.lang.IllegalArgumentException', `${value} is not a whole number from ${least} to ${most}`);
+  }
+}
+
 type Numeric = 'Int8' | 'Int16' | 'Int32' | 'Uint16';
 
 function number(kind: Numeric, size: number): Type<number> {
+  const least = kind === 'Uint16' ? 0 : -(2 ** (size * 8 - 1));
+  const most = least + 2 ** (size * 8) - 1;
   return {
     read(from) {
       const [view, at] = from.next(size);
       return view[`get${kind}`](at);
     },
     write(to, value) {
+      if (!Number.isInteger(value) || value < least || value > most) throw new Unfit(value, least, most);
       const [view, at] = to.next(size);
       view[`set${kind}`](at, value);
     },
@@ -105,6 +117,7 @@ export const int64: Type<bigint> = {
     return view.getBigInt64(at);
   },
   write(to, value) {
+    if (BigInt.asIntN(64, value) !== value) throw new Unfit(value, -(2n ** 63n), 2n ** 63n - 1n);
     const [view, at] = to.next(8);
     view.setBigInt64(at, value);
   },

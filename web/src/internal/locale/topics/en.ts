@@ -31,6 +31,7 @@ export const topicsEn = {
   'topic.move': 'Move replicas',
   'partition.replicas': 'Replicas',
   'partition.in-sync': 'In sync',
+  'error.out-of-range': 'No request can hold this number. Nothing was sent.',
   'notice.partitions': 'Topic {topic} has {count} partitions.',
   'notice.moving': '{partition} is being moved to the brokers {brokers}.',
 } as const;

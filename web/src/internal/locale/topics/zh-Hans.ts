@@ -33,6 +33,7 @@ export const topicsZhHans: Record<keyof typeof topicsEn, Message> = {
   'topic.move': '迁移副本',
   'partition.replicas': '副本',
   'partition.in-sync': '同步副本',
+  'error.out-of-range': '请求容纳不下这个数，没有发送任何内容。',
   'notice.partitions': '主题 {topic} 现有 {count} 个分区。',
   'notice.moving': '{partition} 正在迁移到 Broker {brokers}。',
 };
