@@ -6,11 +6,10 @@ import type { Changing } from '../../changing.js';
 import { size } from '../../format.js';
 import { text } from '../../locale.js';
 import { KNOBS, type Knob, type Producing } from './producing.js';
+import { queuesOf, type Queue } from './queues.js';
 import { failureWords } from '../fragments.js';
 import { guardComposition, Screen } from '../screen.js';
 
-/** Batches of a partition that are drawn; the rest is a number. */
-const DRAWN_MAX = 6;
 const RECORDS_MAX = 100_000;
 
 export class ProducerCard extends Screen {
@@ -101,30 +100,23 @@ export class ProducerCard extends Screen {
     </ol>`;
   }
 
-  /** Of the chosen topic all partitions, of others those that have batches. */
   #queues() {
-    const queues = new Map<string, PipelineBatch[]>();
-    const chosen = this.session.selectedTopic;
-    for (const { partition } of chosen?.partitions ?? []) queues.set(`${chosen!.name}-${partition}`, []);
-    for (const batch of this.producing.pipeline.batches) {
-      const of = `${batch.topic}-${batch.partition}`;
-      queues.set(of, [...(queues.get(of) ?? []), batch]);
-    }
+    const { drawn, more } = queuesOf(this.producing.pipeline.batches, this.session.selectedTopic);
     return html`<ul class="queues">
-      ${[...queues].map(
-        ([of, batches]) =>
+      ${drawn.map(
+        queue =>
           html`<li>
-            <code>${of}</code>
-            ${batches.length === 0 ? html`<span class="none">${text('producer.empty')}</span>` : this.#batches(batches)}
+            <code>${queue.of}</code>
+            ${queue.first.length === 0 ? html`<span class="none">${text('producer.empty')}</span>` : this.#batches(queue)}
           </li>`,
       )}
+      ${more > 0 ? html`<li class="none">${text('producer.more', { count: more })}</li>` : nothing}
     </ul>`;
   }
 
-  #batches(batches: PipelineBatch[]) {
-    const more = batches.length - DRAWN_MAX;
+  #batches({ first, more }: Queue) {
     return html`<ol class="queue">
-      ${batches.slice(0, DRAWN_MAX).map(batch => this.#batch(batch))}
+      ${first.map(batch => this.#batch(batch))}
       ${more > 0 ? html`<li class="none">${text('producer.more', { count: more })}</li>` : nothing}
     </ol>`;
   }
