@@ -70,6 +70,7 @@ export class FakeClients {
     return {
       connect: async () => {},
       disconnect: async () => {},
+      flush: async () => {},
       initTransactions: async () => {},
       look: async () => this.pipeline,
       send: async ({ topic, messages }: { topic: string; messages: Message[] }) => {

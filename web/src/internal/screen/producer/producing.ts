@@ -8,6 +8,8 @@ import { failureOf, type Failure } from '../../failure.js';
 
 /** How often it is looked at while something is on its way. */
 const LOOK_EVERY = 80;
+/** As many answers as one producer tells of. */
+const ENDED_MAX = 12;
 
 /** What its visitors can set, by Kafka's names, as they begin. */
 export const KNOBS = {
@@ -29,20 +31,34 @@ export interface Load {
 
 export const NOTHING: Pipeline = { arriving: 0, batches: [], ended: [], kept: 0, refused: 0, retried: 0 };
 
+/** A producer, and what it was last seen to be up to. */
+interface Sender {
+  producer: Producer;
+  config: string;
+  pipeline: Pipeline;
+}
+
 export class Producing extends Changing {
+  /** Of all its producers together. */
   pipeline = NOTHING;
   failure: Failure | undefined;
-  #producer: Producer | undefined;
-  #config = '';
+  /** The last one takes records. Those before it were set otherwise, and stay until all of theirs are answered. */
+  #senders: Sender[] = [];
   #sent = 0;
-  #looking: Promise<void> | undefined;
+  #sending = Promise.resolve();
+  #isLooking = false;
 
   constructor(private readonly cluster: RunningCluster) {
     super();
   }
 
   /** Resolves once its producer has taken them; what becomes of them is for the pipeline to show. */
-  async send({ topic, records, hasKeys }: Load, knobs: Record<Knob, string>): Promise<void> {
+  send(load: Load, knobs: Record<Knob, string>): Promise<void> {
+    // One after the other: the second of a double click finds the producer that the first has made.
+    return (this.#sending = this.#sending.then(() => this.#send(load, knobs)));
+  }
+
+  async #send({ topic, records, hasKeys }: Load, knobs: Record<Knob, string>): Promise<void> {
     this.failure = undefined;
     try {
       const producer = await this.#with(knobs);
@@ -52,7 +68,7 @@ export class Producing extends Changing {
       });
       // What is refused is told by the pipeline, batch by batch.
       producer.send({ topic, messages }).catch(() => {});
-      this.#looking ??= this.#look(producer).finally(() => (this.#looking = undefined));
+      if (!this.#isLooking) void this.#look();
     } catch (error) {
       this.failure = failureOf(error);
     }
@@ -62,27 +78,63 @@ export class Producing extends Changing {
   /** Another producer where it is set otherwise. */
   async #with(knobs: Record<Knob, string>): Promise<Producer> {
     const config = JSON.stringify(knobs);
-    if (this.#producer && config === this.#config) return this.#producer;
+    const before = this.#senders.at(-1);
+    if (before?.config === config) return before.producer;
     const producer = new this.cluster.client.Kafka({ clientId: 'page' }).producer({ config: knobs });
     await producer.connect();
-    const before = this.#producer;
-    [this.#producer, this.#config] = [producer, config];
-    // What it has taken still goes.
-    void before?.disconnect().catch(() => {});
+    this.#senders = [...this.#senders, { producer, config, pipeline: NOTHING }];
+    // What it has taken still goes, and waits for no more.
+    void before?.producer.flush().catch(() => {});
     return producer;
   }
 
   /** As long as anything is on its way. */
-  async #look(first: Producer): Promise<void> {
-    for (let producer: Producer | undefined = first; producer; producer = this.#producer) {
-      const pipeline = await producer.look().catch(() => undefined);
-      if (!pipeline) return;
-      this.pipeline = pipeline;
-      this.changed();
-      if (pipeline.arriving === 0 && pipeline.batches.length === 0) return;
-      await new Promise(later => setTimeout(later, LOOK_EVERY));
+  async #look(): Promise<void> {
+    this.#isLooking = true;
+    try {
+      for (;;) {
+        const sent = this.#sent;
+        for (const sender of this.#senders) await this.#lookAt(sender);
+        const open = this.#senders.map(({ pipeline }) => pipeline);
+        const arriving = open.reduce((sum, { arriving }) => sum + arriving, 0);
+        this.pipeline = { ...this.pipeline, arriving, batches: open.flatMap(({ batches }) => batches) };
+        this.changed();
+        // What was sent meanwhile has not been seen yet.
+        if (isIdle(this.pipeline) && sent === this.#sent) return;
+        await new Promise(later => setTimeout(later, LOOK_EVERY));
+      }
+    } catch {
+      // Its cluster has ended, and says so itself.
+    } finally {
+      this.#isLooking = false;
     }
   }
+
+  async #lookAt(sender: Sender): Promise<void> {
+    const isReplaced = sender !== this.#senders.at(-1);
+    const now = await sender.producer.look();
+    this.pipeline = withAnswers(this.pipeline, sender.pipeline, now);
+    sender.pipeline = now;
+    if (!isReplaced || !isIdle(now)) return;
+    this.#senders = this.#senders.filter(other => other !== sender);
+    void sender.producer.disconnect().catch(() => {});
+  }
+}
+
+function isIdle({ arriving, batches }: Pipeline): boolean {
+  return arriving === 0 && batches.length === 0;
+}
+
+/** Adds what one producer was answered between two looks. */
+function withAnswers(all: Pipeline, before: Pipeline, now: Pipeline): Pipeline {
+  const fresh = now.ended.filter(({ number }) => !before.ended.some(known => known.number === number));
+  return {
+    ...all,
+    ended: [...all.ended, ...fresh].slice(-ENDED_MAX),
+    kept: all.kept + now.kept - before.kept,
+    refused: all.refused + now.refused - before.refused,
+    retried: all.retried + now.retried - before.retried,
+  };
 }
 
 /** They go on while nobody looks, and end with their cluster. */
