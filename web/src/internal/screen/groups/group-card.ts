@@ -3,7 +3,7 @@
 import { html, nothing } from 'lit';
 import type { Group, GroupMember, TopicPartition } from '../../../public/types.js';
 import type { Changing } from '../../changing.js';
-import { number } from '../../format.js';
+import { clock, number } from '../../format.js';
 import { text } from '../../locale.js';
 import { plainText } from '../../visible.js';
 import { confirm } from '../dialog.js';
@@ -27,7 +27,12 @@ export class GroupCard extends Screen {
 
   override connectedCallback(): void {
     super.connectedCallback();
-    void this.grouping.look();
+    this.grouping.show();
+  }
+
+  override disconnectedCallback(): void {
+    super.disconnectedCallback();
+    this.grouping.hide();
   }
 
   override render() {
@@ -37,10 +42,28 @@ export class GroupCard extends Screen {
         <p class="buttons">${this.#buttons()}</p>
         ${members > 0 && groups.length > 0 ? html`<p class="quiet-words">${text('groups.shown')}</p>` : nothing}
         ${failure ? html`<p class="failure" role="alert"><span aria-hidden="true">!</span> ${failureWords(failure)}</p>` : nothing}
-        ${groups.length === 0 ? html`<p class="card empty">${text(members > 0 ? 'groups.joining' : 'groups.empty')}</p>` : this.#groups(groups)}
+        ${this.#unseen()}
+        ${groups.length === 0 ? this.#empty() : this.#groups(groups)}
         ${glossary(TERMS.map(term => [text(`term.${term}`), text(`term.${term}.words`)]))}
       </section>
     `;
+  }
+
+  #unseen() {
+    const { unseen, seenAt } = this.grouping;
+    if (!unseen) return nothing;
+    return html`<p class="failure" role="alert">
+      <span aria-hidden="true">!</span> ${text('groups.unseen')}
+      ${seenAt ? text('groups.seen-at', { time: clock(seenAt) }) : nothing}
+      ${unseen === 'late' ? nothing : failureWords(unseen)}
+    </p>`;
+  }
+
+  /** That there is no group is only said once brokers have said so. */
+  #empty() {
+    const { members, seenAt, unseen } = this.grouping;
+    if (!seenAt && unseen) return nothing;
+    return html`<p class="card empty">${text(!seenAt ? 'home.loading' : members > 0 ? 'groups.joining' : 'groups.empty')}</p>`;
   }
 
   #buttons() {

@@ -9,8 +9,11 @@ import { failureOf, type Failure } from '../../failure.js';
 import { lastRead, type LastRead } from './last-read.js';
 import type { Step } from './reset.js';
 
-/** How often the groups are looked at while the page has members. */
-const LOOK_EVERY = 1_000;
+/** How often the groups are looked at while they are shown: they change without a word in the trace. */
+const LOOK_EVERY = 3_000;
+const LOOK_EVERY_WITH_MEMBERS = 1_000;
+/** Clients try for half a minute before they fail: that nobody answers is said sooner. */
+const LATE = 5_000;
 /** The group that the page's own members are in. */
 export const OWN_GROUP = 'readers';
 export const MEMBERS_MAX = 5;
@@ -27,14 +30,22 @@ export class Grouping extends Changing {
   /** What a group has read last, by the same. Those that nobody could tell of are left out. */
   last: ReadonlyMap<string, LastRead> = new Map();
   failure: Failure | undefined;
+  /** Why what is shown may not be true any more: the last look failed, or is not answered. */
+  unseen: Failure | 'late' | undefined;
+  /** When a look last succeeded. */
+  seenAt: Date | undefined;
   readonly #members: Consumer[] = [];
+  #isShown = false;
+  /** Looks overtake each other: both by the look's number. */
+  #asked = 0;
+  #answered = 0;
   #timer: ReturnType<typeof setTimeout> | undefined;
 
   constructor(private readonly cluster: RunningCluster) {
     super();
     // Its members have ended with it.
     void cluster.closed.then(() => {
-      clearTimeout(this.#timer);
+      this.hide();
       this.#members.length = 0;
     });
   }
@@ -60,21 +71,46 @@ export class Grouping extends Changing {
     await this.#try(async () => this.#members.pop()?.disconnect());
   }
 
-  /** Looks now, and again as long as the page has members. */
+  /** Looks now, and from time to time until `hide`. */
+  show(): void {
+    this.#isShown = true;
+    void this.look();
+  }
+
+  hide(): void {
+    this.#isShown = false;
+    clearTimeout(this.#timer);
+  }
+
   async look(): Promise<void> {
     clearTimeout(this.#timer);
-    try {
-      const { Kafka } = this.cluster.client;
-      const groups = await new Kafka({ clientId: 'page' }).admin().describeGroups();
-      this.topics = await this.cluster.topics();
-      [this.waiting, this.last] = await Promise.all([this.#waitingOf(groups), this.#lastOf(groups)]);
-      this.groups = groups;
-    } catch {
-      // The next look may succeed.
-    }
+    const asked = ++this.#asked;
+    const late = setTimeout(() => {
+      if (asked < this.#answered) return;
+      this.unseen ??= 'late';
+      this.changed();
+    }, LATE);
+    const found = await this.#find().catch((error: unknown) => ({ unseen: failureOf(error) }));
+    clearTimeout(late);
+    if (asked < this.#answered) return;
+    this.#answered = asked;
+    Object.assign(this, found);
     this.changed();
-    clearTimeout(this.#timer);
-    if (this.members > 0) this.#timer = setTimeout(() => void this.look(), LOOK_EVERY);
+    if (asked === this.#asked) this.#lookLater();
+  }
+
+  async #find(): Promise<Partial<Grouping>> {
+    const groups = await new this.cluster.client.Kafka({ clientId: 'page' }).admin().describeGroups();
+    this.topics = await this.cluster.topics();
+    const [waiting, last] = await Promise.all([this.#waitingOf(groups), this.#lastOf(groups)]);
+    return { groups, waiting, last, unseen: undefined, seenAt: new Date() };
+  }
+
+  #lookLater(): void {
+    if (!this.#isShown) return;
+    // A hidden page asks for nothing.
+    const again = () => (globalThis.document?.hidden ? this.#lookLater() : void this.look());
+    this.#timer = setTimeout(again, this.members > 0 ? LOOK_EVERY_WITH_MEMBERS : LOOK_EVERY);
   }
 
   /** For good, with what it has committed. It must have no members. */
@@ -108,12 +144,17 @@ export class Grouping extends Changing {
   }
 
   async #waitingOf(groups: readonly Group[]): Promise<Map<string, Date>> {
+    const isLed = ({ topic, partition }: TopicPartition) =>
+      this.topics.find(({ name }) => name === topic)?.partitions[partition]?.leader !== -1;
     const behind = groups.flatMap(group =>
-      group.offsets.filter(of => this.lagOf(group, of) > 0n).map(of => ({ group: group.id, ...of })),
+      group.offsets.filter(of => isLed(of) && this.lagOf(group, of) > 0n).map(of => ({ group: group.id, ...of })),
     );
     const found = await Promise.all(
       behind.slice(0, ASKED_MAX).map(async ({ group, topic, partition, offset }) => {
-        const { batches } = await this.cluster.fetch({ topic, partition, offset, maxBytes: 1, maxWaitMs: 0 });
+        // A record that is deleted has no time, and the groups are known without it.
+        const { batches } = await this.cluster
+          .fetch({ topic, partition, offset, maxBytes: 1, maxWaitMs: 0 })
+          .catch(() => ({ batches: [] }));
         const first = batches.flatMap(({ records }) => records).find(record => record.offset >= offset);
         return { of: `${group} ${topic}-${partition}`, at: first?.timestamp };
       }),
@@ -155,9 +196,6 @@ const groupings = new WeakMap<RunningCluster, Grouping>();
 
 export function groupingOf(cluster: RunningCluster): Grouping {
   let grouping = groupings.get(cluster);
-  if (!grouping) {
-    groupings.set(cluster, (grouping = new Grouping(cluster)));
-    void grouping.look();
-  }
+  if (!grouping) groupings.set(cluster, (grouping = new Grouping(cluster)));
   return grouping;
 }
