@@ -83,6 +83,18 @@ test('a log dir without room says what to do, and takes records again once it is
   await tab.until('the banner to go', `return !root.querySelector('.banner.alarm')`);
 });
 
+test('configs that could not be read come when they can, and until then there is nothing to save', async () => {
+  await openPage();
+  await tab.look(`await page.cluster.createTopic({ name: 't' });
+    page.cluster.failing.set('configs', { code: 'REQUEST_TIMED_OUT' });`);
+  await tab.show('configs');
+  await tab.has('.settings .failure', 'REQUEST_TIMED_OUT');
+  expect(await tab.text('.settings')).not.toContain('Save');
+  await tab.look(`page.cluster.failing.clear()`);
+  await tab.has('.settings [name="retention.ms"]');
+  expect(await tab.text('.settings')).not.toContain('REQUEST_TIMED_OUT');
+});
+
 test('Kafka’s refusal of a name is told in words, beside the field', async () => {
   await openPage();
   await tab.show('topics');

@@ -2,6 +2,7 @@
 export const configsEn = {
   'settings.words': 'A lower retention makes room: old segments go at the broker’s next check.',
   'settings.more': { one: '{count} more', other: '{count} more' },
+  'settings.unloaded': 'The configs could not be read. The page keeps asking.',
   'settings.save': 'Save',
   'settings.default': 'Back to default',
   'settings.set': 'set here',

@@ -4,6 +4,7 @@ import type { configsEn } from './en.js';
 export const configsZhHans: Record<keyof typeof configsEn, Message> = {
   'settings.words': '缩短保留期可以腾出空间：Broker 下次检查时删除旧的段。',
   'settings.more': { other: '另外 {count} 项' },
+  'settings.unloaded': '未能读取配置，页面会继续询问。',
   'settings.save': '保存',
   'settings.default': '恢复默认',
   'settings.set': '已在此设置',

@@ -10,11 +10,16 @@ import { guardComposition, Screen } from '../screen.js';
 /** What makes room and what makes a write count come first. */
 const FIRST = ['retention.ms', 'retention.bytes', 'segment.bytes', 'flush.messages', 'max.message.bytes'];
 const SET_HERE = 'DYNAMIC_TOPIC_CONFIG';
+/** How long after a load has failed it is tried again. */
+const AGAIN_AFTER = 2_000;
 
 export class SettingsForm extends Screen {
   #topic: string | undefined;
   #entries: ConfigEntry[] = [];
   #failure: Failure | undefined;
+  /** Why the entries are missing, or may be old. */
+  #unloaded: Failure | undefined;
+  #again: ReturnType<typeof setTimeout> | undefined;
   #isBusy = false;
 
   override willUpdate(): void {
@@ -22,13 +27,22 @@ export class SettingsForm extends Screen {
     if (topic?.id === this.#topic) return;
     this.#topic = topic?.id;
     this.#entries = [];
-    this.#failure = undefined;
-    if (topic) void this.#load(topic.name);
+    this.#failure = this.#unloaded = undefined;
+    void this.#load();
+  }
+
+  override disconnectedCallback(): void {
+    super.disconnectedCallback();
+    clearTimeout(this.#again);
   }
 
   override render() {
     const { selected, canWrite } = this.session;
     if (!this.#topic || selected === undefined) return nothing;
+    if (this.#entries.length === 0)
+      return html`<section class="card settings" aria-labelledby="screen-title">
+        ${this.#unloaded ? this.#trouble() : html`<p class="empty">${text('home.loading')}</p>`}
+      </section>`;
     const first = FIRST.flatMap(name => this.#entries.filter(entry => entry.name === name));
     const rest = this.#entries.filter(({ name }) => !FIRST.includes(name));
     return html`
@@ -52,13 +66,17 @@ export class SettingsForm extends Screen {
                 : nothing
             }
           </form>
-          ${
-            this.#failure
-              ? html`<p class="failure"><span aria-hidden="true">!</span> ${failureWords(this.#failure)}</p>`
-              : nothing
-          }
+          ${this.#trouble()}
       </section>
     `;
+  }
+
+  #trouble() {
+    const failure = this.#failure ?? this.#unloaded;
+    if (!failure) return nothing;
+    return html`<p class="failure">
+      <span aria-hidden="true">!</span> ${this.#failure ? nothing : text('settings.unloaded')} ${failureWords(failure)}
+    </p>`;
   }
 
   #entry(entry: ConfigEntry) {
@@ -106,7 +124,7 @@ export class SettingsForm extends Screen {
       await cluster.alterConfigs(selected, edits);
       this.#failure = undefined;
       this.session.notices.say('notice.configured', { topic: selected });
-      await this.#load(selected);
+      await this.#load();
     } catch (error) {
       this.#failure = failureOf(error);
       this.session.notices.speak({ failure: this.#failure });
@@ -115,14 +133,24 @@ export class SettingsForm extends Screen {
     this.requestUpdate();
   }
 
-  async #load(topic: string): Promise<void> {
-    try {
-      const entries = (await this.session.cluster?.configs(topic)) ?? [];
-      if (this.session.selected === topic) this.#entries = entries;
-    } catch (error) {
-      this.#failure = failureOf(error);
+  async #load(): Promise<void> {
+    clearTimeout(this.#again);
+    const { cluster, selectedTopic: topic } = this.session;
+    if (!cluster || !topic) return;
+    const found = await cluster.configs(topic.name).catch(failureOf);
+    if (topic.id !== this.#topic || !this.isConnected) return;
+    if (Array.isArray(found)) [this.#entries, this.#unloaded] = [found, undefined];
+    else {
+      this.#unloaded = found;
+      this.#loadLater();
     }
     this.requestUpdate();
+  }
+
+  #loadLater(): void {
+    clearTimeout(this.#again);
+    // A hidden page asks for nothing.
+    this.#again = setTimeout(() => (document.hidden ? this.#loadLater() : void this.#load()), AGAIN_AFTER);
   }
 }
 
