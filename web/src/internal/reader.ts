@@ -70,13 +70,13 @@ export async function read(reading: Reading, start: Start): Promise<Read> {
 }
 
 /**
- * Waits at the end of each partition, a parked Fetch each, and hands over what arrives. Ends when `signal` says so or
- * a fetch fails; then it rejects with that error.
+ * Waits at the end of each partition, a parked Fetch each, and hands over what arrives, with how many were looked at.
+ * Ends when `signal` says so or a fetch fails; then it rejects with that error.
  */
 export async function follow(
   reading: Reading,
   ends: Map<number, bigint>,
-  onRecords: (records: ReadRecord[]) => void,
+  onRecords: (records: ReadRecord[], seen: number) => void,
 ): Promise<void> {
   await Promise.all(
     reading.partitions.map(async partition => {
@@ -86,7 +86,7 @@ export async function follow(
         const records = await fetchFrom(reading, partition, offset, maxWaitMs);
         if (reading.signal.aborted || records === undefined) continue;
         offset = records.next;
-        if (records.records.length > 0) onRecords(records.records);
+        if (records.count > 0) onRecords(records.records, records.count);
       }
     }),
   );

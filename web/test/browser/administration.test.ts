@@ -71,6 +71,8 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
     await tab.click('.again button', 'Write it again');
     await tab.has('.produce .done', 'partition 0 at offset 150');
     await tab.until('both', `return root.querySelectorAll('.record-table tbody tr').length === 2`);
+    await tab.look(`await ottla.cluster.produce({ topic: 'found', partition: 1, records: [{ value: 'hay' }] })`);
+    await tab.has('.records .quiet-words', '2 with this text, of 152 read');
     await tab.click('.again button', 'Edit it first');
     await tab.until('the value to be there', `return root.activeElement?.value === 'needle 针'`);
     await tab.driver.press('End');

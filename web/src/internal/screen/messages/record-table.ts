@@ -269,8 +269,7 @@ export class RecordTable extends Screen {
       this.#seen = seen;
       this.#isReading = false;
       this.requestUpdate();
-      if (this.#from === 'newest' && this.#isFollowing)
-        await follow(reading, ends, more => this.#rows.prepend(more.sort(byTime).reverse()));
+      if (this.#from === 'newest' && this.#isFollowing) await follow(reading, ends, this.#onRecords);
     } catch (error) {
       if (stop.signal.aborted) return;
       this.#failure = failureOf(error);
@@ -280,6 +279,12 @@ export class RecordTable extends Screen {
       this.requestUpdate();
     }
   }
+
+  #onRecords = (more: ReadRecord[], seen: number) => {
+    this.#seen += seen;
+    if (more.length > 0) this.#rows.prepend(more.sort(byTime).reverse());
+    else this.requestUpdate();
+  };
 
   #start(): Start {
     switch (this.#from) {
