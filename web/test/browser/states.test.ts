@@ -95,6 +95,46 @@ test('configs that could not be read come when they can, and until then there is
   expect(await tab.text('.settings')).not.toContain('REQUEST_TIMED_OUT');
 });
 
+describe('under the next topic nothing is left', () => {
+  const count = (selector: string) => tab.look('return root.querySelectorAll(of).length', selector);
+
+  beforeEach(async () => {
+    await openPage();
+    await tab.look(`for (const name of ['first', 'next']) {
+      await page.cluster.createTopic({ name });
+      await page.cluster.produce({ topic: name, partition: 0, records: [{ value: name }] });
+    }`);
+    await tab.show('messages');
+    await tab.has('.record-table .value', 'first');
+  });
+
+  test('of where a record was stored', async () => {
+    await tab.click('.produce button.primary');
+    await tab.has('.produce .done');
+    await tab.choose('#topic', 'next');
+    await tab.has('.record-table .value', 'next');
+    expect(await count('.produce .done')).toBe(0);
+  });
+
+  test('of the offset that was read from', async () => {
+    await tab.choose('.records [name=from]', 'offset');
+    await tab.choose('#topic', 'next');
+    await tab.has('.record-table .value', 'next');
+    expect(await tab.look(`return root.querySelector('.records [name=from]').value`)).toBe('newest');
+  });
+
+  test('of what was refused', async () => {
+    await tab.look(`page.cluster.failing.set('deleteTopic', { code: 'REQUEST_TIMED_OUT' })`);
+    await tab.show('topics');
+    await tab.click('#delete-topic');
+    await tab.click('dialog button.danger');
+    await tab.has('.topic-head .failure');
+    await tab.click('button.topic', 'next');
+    await tab.has('#topic-title', 'next');
+    expect(await count('.topic-head .failure')).toBe(0);
+  });
+});
+
 test('Kafka’s refusal of a name is told in words, beside the field', async () => {
   await openPage();
   await tab.show('topics');

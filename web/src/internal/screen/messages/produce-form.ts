@@ -21,6 +21,8 @@ export class ProduceForm extends Screen {
   #isValueNull = false;
   #failure: (Unconfirmed & { failure: Failure }) | undefined;
   #produced: Produced | undefined;
+  /** The id of the topic that those two are about. */
+  #sentTo: string | undefined;
   #isBusy = false;
   readonly #unanswered = new Unanswered(
     () => this.session,
@@ -46,7 +48,7 @@ export class ProduceForm extends Screen {
             <span class="hint keys"><kbd>Ctrl</kbd> + <kbd>Enter</kbd></span>
           </p>
         </form>
-        ${this.#unanswered.render()} ${this.#outcome()} ${glossary([
+        ${this.#unanswered.render()} ${topic.id === this.#sentTo ? this.#outcome() : nothing} ${glossary([
           [text('produce.key'), text('produce.term.key')],
           ['acks', text('produce.term.acks')],
           [text('produce.tombstone'), text('produce.term.tombstone')],
@@ -238,6 +240,7 @@ export class ProduceForm extends Screen {
     if (this.#isBusy || !cluster) return;
     this.#isBusy = true;
     this.#failure = this.#produced = undefined;
+    this.#sentTo = this.session.selectedTopic?.id;
     this.requestUpdate();
     const answer = await this.#unanswered.produce(cluster, request);
     const { notices } = this.session;

@@ -80,6 +80,8 @@ export class RecordTable extends Screen {
     const topic = this.session.selectedTopic;
     // Another topic, the same name made anew, or a cluster that has started again.
     const isAnother = topic?.id !== this.#topic?.id || topic?.partitions.length !== this.#topic?.partitions.length;
+    // An offset means nothing in another topic.
+    if (topic?.id !== this.#topic?.id && this.#from === 'offset') [this.#from, this.#offset] = ['newest', '0'];
     this.#topic = topic;
     const isOnline = this.session.live.status?.state === 'online';
     const isWellAgain = isOnline && !this.#wasOnline;

@@ -12,11 +12,13 @@ import { guardComposition, Screen } from '../screen.js';
 import { addressOf } from '../screens.js';
 
 export class TopicHead extends Screen {
-  #failure: Failure | undefined;
+  /** With the id of its topic: another may be selected by the time it comes. */
+  #failed: { id: string; failure: Failure } | undefined;
 
   override render() {
     const topic = this.session.selectedTopic;
     if (!topic) return nothing;
+    const failure = this.#failed?.id === topic.id ? this.#failed.failure : undefined;
     return html`
       <section class="card topic-head" aria-labelledby="topic-title">
         <header class="card-bar">
@@ -45,7 +47,7 @@ export class TopicHead extends Screen {
             </tbody>
           </table>
         </div>
-        ${this.#failure ? html`<p class="failure" role="alert"><span aria-hidden="true">!</span> ${failureWords(this.#failure)}</p>` : nothing}
+        ${failure ? html`<p class="failure" role="alert"><span aria-hidden="true">!</span> ${failureWords(failure)}</p>` : nothing}
         ${this.session.canWrite ? this.#changes(topic) : nothing}
       </section>
     `;
@@ -78,21 +80,21 @@ export class TopicHead extends Screen {
     </div>`;
   }
 
-  #add(event: SubmitEvent, { name }: Topic): Promise<void> {
+  #add(event: SubmitEvent, { id, name }: Topic): Promise<void> {
     event.preventDefault();
     const count = Number(new FormData(event.target as HTMLFormElement).get('count'));
-    return this.#try(async () => {
+    return this.#try(id, async () => {
       await addPartitions(this.session.cluster!, name, count);
       this.session.notices.say('notice.partitions', { topic: name, count: String(count) });
     });
   }
 
-  #move(event: SubmitEvent, { name }: Topic): Promise<void> {
+  #move(event: SubmitEvent, { id, name }: Topic): Promise<void> {
     event.preventDefault();
     const form = new FormData(event.target as HTMLFormElement);
     const partition = Number(form.get('partition'));
     const replicas = String(form.get('replicas')).split(',').map(Number);
-    return this.#try(async () => {
+    return this.#try(id, async () => {
       await moveReplicas(this.session.cluster!, name, partition, replicas);
       this.session.notices.say('notice.moving', { partition: `${name}-${partition}`, brokers: replicas.join(', ') });
     });
@@ -105,20 +107,20 @@ export class TopicHead extends Screen {
       yes: text('topic.delete'),
     });
     if (!isSure) return;
-    await this.#try(async () => {
+    await this.#try(topic.id, async () => {
       await this.session.cluster?.deleteTopic(topic.name);
       this.session.notices.say('notice.deleted', { topic: topic.name });
     });
   }
 
-  async #try(what: () => Promise<void>): Promise<void> {
-    this.#failure = undefined;
+  async #try(id: string, what: () => Promise<void>): Promise<void> {
+    this.#failed = undefined;
     try {
       await what();
       await this.session.live.lookAtTopics();
     } catch (error) {
-      this.#failure = failureOf(error);
-      this.session.notices.speak({ failure: this.#failure });
+      this.#failed = { id, failure: failureOf(error) };
+      this.session.notices.speak({ failure: this.#failed.failure });
     }
     this.requestUpdate();
   }
