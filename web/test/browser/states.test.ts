@@ -95,6 +95,19 @@ test('configs that could not be read come when they can, and until then there is
   expect(await tab.text('.settings')).not.toContain('REQUEST_TIMED_OUT');
 });
 
+test('a read that has failed is not called empty, and is made again when brokers change', async () => {
+  await openPage();
+  await tab.look(`await page.cluster.createTopic({ name: 't' });
+    await page.cluster.produce({ topic: 't', partition: 0, records: [{ value: 'kept' }] });
+    await page.cluster.killBroker(3);
+    page.cluster.failing.set('fetch', { code: 'REQUEST_TIMED_OUT' });`);
+  await tab.show('messages');
+  await tab.has('.records .failure', 'REQUEST_TIMED_OUT');
+  expect(await tab.text('.records')).not.toContain('No records here');
+  await tab.look(`page.cluster.failing.clear(); await page.cluster.startBroker(3);`);
+  await tab.has('.record-table .value', 'kept');
+});
+
 describe('under the next topic nothing is left', () => {
   const count = (selector: string) => tab.look('return root.querySelectorAll(of).length', selector);
 

@@ -37,6 +37,10 @@ export const messagesEn = {
     'The record at offset {offset} of partition {partition} is gone. Compaction keeps the last record of each key.',
   'records.absent.unread':
     'Partition {partition} has no committed record at offset {offset}. Readers are given nothing else.',
+  'records.leaderless': {
+    one: 'Partition {partitions} has no leader for now. Its records are read once it has one.',
+    other: '{count} partitions have no leader for now: {partitions}. Their records are read once they have one.',
+  },
   'records.text': 'Contains',
   'records.empty': 'No records here.',
   'records.from': 'From',

@@ -20,10 +20,13 @@ import type { Topic } from '../../../public/types.js';
 import { content, failureWords, shownText } from '../fragments.js';
 import { rolling } from '../rolling.js';
 import { guardComposition, Screen } from '../screen.js';
+import { leaderless, leadership } from './leaders.js';
 import { Rows } from './rows.js';
 
 const STARTS = ['newest', 'oldest', 'offset', 'time'] as const;
 const CELL_MAX = 160;
+/** So many partitions without a leader are named. */
+const NAMED_MAX = 12;
 
 export class RecordTable extends Screen {
   #topic: Topic | undefined;
@@ -48,6 +51,10 @@ export class RecordTable extends Screen {
   #isReading = false;
   #readAt = new Date();
   #wasOnline = true;
+  #leadership = '';
+  /** The partitions that the last read asked for, and those that it left out for want of a leader. */
+  #asked: number[] = [];
+  #leftOut: number[] = [];
   #stop = new AbortController();
 
   override render() {
@@ -71,7 +78,7 @@ export class RecordTable extends Screen {
             ? html`<p class="absent" role="alert">${text(`records.absent.${this.#absence}`, this.#sought)}</p>`
             : nothing
         }
-        ${this.#rows.all.length > 0 ? this.#table() : html`<p class="empty">${this.#emptyWords()}</p>`}
+        ${this.#leaderless()} ${this.#rows.all.length > 0 ? this.#table() : this.#empty()}
       </section>
     `;
   }
@@ -84,14 +91,30 @@ export class RecordTable extends Screen {
     if (topic?.id !== this.#topic?.id && this.#from === 'offset') [this.#from, this.#offset] = ['newest', '0'];
     this.#topic = topic;
     const isOnline = this.session.live.status?.state === 'online';
-    const isWellAgain = isOnline && !this.#wasOnline;
+    const led = topic ? leadership(topic, this.session.live.standings) : '';
+    const isLedAnew = led !== this.#leadership;
+    const mayBeWell = isLedAnew || (isOnline && !this.#wasOnline);
     this.#wasOnline = isOnline;
+    this.#leadership = led;
     if (isAnother) this.#partition = undefined;
     const { sought } = this.session;
     const isSought = topic !== undefined && sought !== undefined && sought !== this.#sought;
     if (isSought) void this.#seek(sought);
-    // What storage kept from being read is read now.
-    else if (isAnother || (isWellAgain && this.#failure)) void this.#read();
+    // What storage or brokers kept from being read is read now.
+    else if (isAnother || (mayBeWell && this.#failure) || (topic && this.#hasOthersToRead(topic))) void this.#read();
+  }
+
+  /** One that was left out has a leader again, or one that is waited for has none. */
+  #hasOthersToRead(topic: Topic): boolean {
+    const without = new Set(leaderless(topic, this.session.live.standings));
+    if (this.#leftOut.some(partition => !without.has(partition))) return true;
+    if (this.#isReading) return this.#asked.some(partition => without.has(partition));
+    // What is shown stays through an election: following finds the next leader by itself.
+    return this.#isFollowed && this.#asked.some(partition => topic.partitions[partition]?.leader === -1);
+  }
+
+  get #isFollowed(): boolean {
+    return this.#isFollowing && this.#from === 'newest' && !this.#failure;
   }
 
   override disconnectedCallback(): void {
@@ -102,15 +125,25 @@ export class RecordTable extends Screen {
   #sum() {
     if (this.#isReading) return text('records.reading');
     if (this.#text) return text('records.found', { count: this.#rows.all.length, seen: this.#seen });
-    const isFollowed = this.#isFollowing && this.#from === 'newest' && !this.#failure;
-    return isFollowed
+    return this.#isFollowed
       ? text('records.following', { count: this.#rows.all.length })
       : text('records.sum', { count: this.#rows.all.length });
   }
 
-  #emptyWords() {
-    if (this.#isReading) return text('records.reading');
-    return this.#text ? text('records.not-found') : text('records.empty');
+  #leaderless() {
+    const { length: count } = this.#leftOut;
+    if (count === 0) return nothing;
+    const partitions = [...this.#leftOut.slice(0, NAMED_MAX), ...(count > NAMED_MAX ? ['…'] : [])].join(
+      text('list.comma'),
+    );
+    return html`<p class="absent" role="status">${text('records.leaderless', { count, partitions })}</p>`;
+  }
+
+  #empty() {
+    if (this.#isReading) return html`<p class="empty">${text('records.reading')}</p>`;
+    // What could not be read may well have records.
+    if (this.#failure || this.#leftOut.length > 0) return nothing;
+    return html`<p class="empty">${text(this.#text ? 'records.not-found' : 'records.empty')}</p>`;
   }
 
   #controls(topic: Topic) {
@@ -233,7 +266,7 @@ export class RecordTable extends Screen {
     const reading = this.#read();
     const { signal } = this.#stop;
     await reading;
-    if (signal.aborted || this.#failure || !this.#topic) return;
+    if (signal.aborted || this.#failure || this.#leftOut.length > 0 || !this.#topic) return;
     const found = this.#rows.all.find(({ record }) => record.offset === place.offset);
     if (found) return this.#goTo(found);
     this.#absence = absence(this.#topic, place);
@@ -255,15 +288,19 @@ export class RecordTable extends Screen {
     this.#isScrolled = false;
     this.#failure = this.#absence = undefined;
     this.#isReading = false;
+    this.#asked = this.#leftOut = [];
     if (!cluster || !this.#topic) return;
     this.#isReading = true;
     this.#readAt = new Date();
     this.requestUpdate();
-    const partitions = this.#topic.partitions
+    const chosen = this.#topic.partitions
       .map(({ partition }) => partition)
       .filter(partition => this.#partition === undefined || partition === this.#partition);
+    const without = new Set(leaderless(this.#topic, this.session.live.standings));
+    this.#asked = chosen.filter(partition => !without.has(partition));
+    this.#leftOut = chosen.filter(partition => without.has(partition));
     const isWanted = this.#text ? { isWanted: containing(this.#text) } : {};
-    const reading = { cluster, topic: this.#topic, partitions, signal: stop.signal, ...isWanted };
+    const reading = { cluster, topic: this.#topic, partitions: this.#asked, signal: stop.signal, ...isWanted };
     try {
       const { records, ends, seen } = await read(reading, this.#start());
       if (stop.signal.aborted) return;

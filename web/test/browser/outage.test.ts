@@ -1,0 +1,50 @@
+/** A partition whose only replica is on a broker that has died: the page says what it does not know, and goes on. */
+
+import { describe, expect, test } from 'vitest';
+import { violations } from './drive/axe.js';
+import { BROWSERS } from './drive/browsers.js';
+import { PAGE } from './drive/built.js';
+import { oneTab } from './drive/site.js';
+import type { Tab } from './drive/tab.js';
+
+describe.each(BROWSERS)('in %s', (_, startBrowser) => {
+  let tab: Tab;
+  let broker: number;
+
+  const write = (partition: number, value: string) =>
+    tab.look(`await ottla.cluster.produce({ topic: 'lone', partition: of[0], records: [{ value: of[1] }] })`, [
+      partition,
+      value,
+    ]);
+
+  oneTab(PAGE, startBrowser, async (opened, { origin }) => {
+    tab = opened;
+    await tab.open(`${origin}/`);
+    await tab.look(`await (await ottla.ready).createTopic({ name: 'lone', partitions: 3, replicationFactor: 1 })`);
+    for (const partition of [0, 1, 2]) await write(partition, `in ${partition}`);
+    await tab.show('messages');
+    await tab.has('.records .quiet-words', '3 records');
+    broker = await tab.look(`return (await ottla.cluster.topics())[0].partitions[1].leader`);
+    await tab.look(`await ottla.cluster.killBroker(of)`, broker);
+  });
+
+  test('the other partitions are read and followed, and it is named', async () => {
+    await tab.has('.records .absent', 'Partition 1 has no leader');
+    await tab.has('.records .quiet-words', '2 records, following');
+    await write(0, 'meanwhile');
+    await tab.has('.record-table .value', 'meanwhile');
+    expect(await violations(tab)).toEqual([]);
+    await tab.screenshot('leaderless');
+  });
+
+  test('a record of it is not said to be missing, and is read when its broker is back', async () => {
+    await tab.look('location.hash = of', '#live/messages/lone/1/0');
+    await tab.has('.records [name=offset]');
+    await tab.has('.records .quiet-words', '0 records');
+    expect(await tab.text('.records')).not.toMatch(/No records here|no committed record/);
+    await tab.look(`await ottla.cluster.startBroker(of)`, broker);
+    await tab.has('.record-table .value', 'in 1');
+    expect(await tab.text('.records')).not.toContain('no leader');
+    expect(tab.errors).toEqual([]);
+  });
+});
