@@ -37,6 +37,14 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
     await tab.screenshot('leaderless');
   });
 
+  test('its figures are not known, and its topic has at least what the others have', async () => {
+    await tab.show('topics');
+    await tab.has('.topic-head tbody tr:nth-child(2)', 'not known');
+    expect(await tab.text('.topics tbody td')).toMatch(/^≥\s3$/);
+    expect(await violations(tab)).toEqual([]);
+    await tab.screenshot('leaderless-topics');
+  });
+
   test('a record of it is not said to be missing, and is read when its broker is back', async () => {
     await tab.look('location.hash = of', '#live/messages/lone/1/0');
     await tab.has('.records [name=offset]');

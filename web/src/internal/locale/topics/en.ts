@@ -14,9 +14,12 @@ export const topicsEn = {
   'partition.leader': 'Leader',
   'partition.no-leader': 'none for now',
   'partition.leader-epoch': 'broker {leader}, epoch {epoch}',
+  'partition.unknown': 'not known: no broker that runs has its log',
   'partition.size': 'Size',
   'topics.name': 'Name',
-  'topics.messages': 'Messages',
+  'topics.offsets': 'Offsets',
+  'topics.offsets.words':
+    'Offsets: one for each record, but also for each end of a transaction and each record that is compacted away.',
   'topics.partitions': 'Partitions',
   'topics.replicas': 'Replicas',
   'topics.out-of-sync': 'Out of sync',

@@ -10,6 +10,7 @@ import { confirm } from '../dialog.js';
 import { failureWords } from '../fragments.js';
 import { guardComposition, Screen } from '../screen.js';
 import { addressOf } from '../screens.js';
+import { isKnown } from './topic-facts.js';
 
 export class TopicHead extends Screen {
   /** With the id of its topic: another may be selected by the time it comes. */
@@ -133,11 +134,14 @@ function row(partition: Partition) {
     <td>${leader(partition)}</td>
     <td>${replicas.join(', ')}</td>
     <td class=${inSync.length < replicas.length ? 'bad' : ''}>${inSync.join(', ')}</td>
-    <td class="figure">${number(partition.logStart)}</td>
-    <td class="figure">${number(partition.highWatermark)}</td>
-    <td class="figure">${number(partition.logEnd)}</td>
-    <td class="figure">${size(partition.bytes)}</td>
+    ${isKnown(partition) ? figures(partition) : html`<td colspan="4" class="quiet-words">${text('partition.unknown')}</td>`}
   </tr>`;
+}
+
+function figures({ logStart, highWatermark, logEnd, bytes }: Partition) {
+  return [number(logStart), number(highWatermark), number(logEnd), size(bytes)].map(
+    figure => html`<td class="figure">${figure}</td>`,
+  );
 }
 
 function leader({ leader, leaderEpoch }: Partition): string {

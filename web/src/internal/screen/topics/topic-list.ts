@@ -7,7 +7,7 @@ import { text } from '../../locale.js';
 import { shownText } from '../fragments.js';
 import { Screen } from '../screen.js';
 import { addressOf } from '../screens.js';
-import { CONFIGS, TopicFacts } from './topic-facts.js';
+import { CONFIGS, isKnown, TopicFacts } from './topic-facts.js';
 
 const GROUPS_SHOWN = 3;
 
@@ -54,7 +54,7 @@ export class TopicList extends Screen {
         <thead>
           <tr>
             <th scope="col">${text('topics.name')}</th>
-            <th scope="col" class="figure">${text('topics.messages')}</th>
+            <th scope="col" class="figure">${text('topics.offsets')}</th>
             <th scope="col" class="figure">${text('topics.partitions')}</th>
             <th scope="col" class="figure">${text('topics.replicas')}</th>
             <th scope="col" class="figure">${text('topics.out-of-sync')}</th>
@@ -67,7 +67,8 @@ export class TopicList extends Screen {
           ${topics.map(topic => this.#row(topic))}
         </tbody>
       </table>
-    </div>`;
+    </div>
+    <p class="quiet-words">${text('topics.offsets.words')}</p>`;
   }
 
   #row({ name, partitions }: Topic) {
@@ -75,17 +76,19 @@ export class TopicList extends Screen {
     const sum = (of: (partition: Topic['partitions'][number]) => number) =>
       partitions.reduce((total, partition) => total + of(partition), 0);
     const out = sum(({ replicas, inSync }) => replicas.length - inSync.length);
+    const known = partitions.filter(isKnown).length;
+    const atLeast = (figure: string) => (known === partitions.length ? figure : known === 0 ? '–' : `≥\u00a0${figure}`);
     return html`<tr>
       <th scope="row">
         <button class="topic" aria-current=${isSelected ? 'true' : nothing} @click=${() => this.session.select(name)}>
           ${name}
         </button>
       </th>
-      <td class="figure">${number(sum(({ highWatermark, logStart }) => Number(highWatermark - logStart)))}</td>
+      <td class="figure">${atLeast(number(sum(({ highWatermark, logStart }) => Number(highWatermark - logStart))))}</td>
       <td class="figure">${number(partitions.length)}</td>
       <td class="figure">${number(Math.max(...partitions.map(({ replicas }) => replicas.length)))}</td>
       <td class="figure ${out > 0 ? 'bad' : ''}">${out > 0 ? html`<span aria-hidden="true">✕</span> ` : nothing}${number(out)}</td>
-      <td class="figure">${size(sum(({ bytes }) => bytes))}</td>
+      <td class="figure">${atLeast(size(sum(({ bytes }) => bytes)))}</td>
       ${CONFIGS.map(config => html`<td><code>${this.#facts.configs.get(name)?.get(config) ?? '–'}</code></td>`)}
       <td>${this.#readers(name)}</td>
     </tr>`;
