@@ -23,3 +23,12 @@ test('a group that is moved stays within each log, and other topics are left alo
   expect(await plan({ to: 'offset', offset: 2n })).toEqual([2, 0]);
   expect(await plan({ to: 'time', at: new Date() })).toEqual([3, 3]);
 });
+
+test('nothing is planned by the ends of a log that no leader tells of', async () => {
+  const cluster = new FakeCluster();
+  await cluster.createTopic({ name: 'read', partitions: 2 });
+  const topics = await cluster.topics();
+  topics[0]!.partitions[1]!.leader = -1;
+  const plan = planReset(cluster, topics, [{ topic: 'read', partition: 1, offset: 4n }], { to: 'latest' });
+  await expect(plan).rejects.toMatchObject({ code: 'LEADER_NOT_AVAILABLE', detail: 'read-1' });
+});

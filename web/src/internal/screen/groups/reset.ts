@@ -1,6 +1,7 @@
 /** Where a group is to go on, partition by partition, before it is told so. */
 
 import type { PartitionOffset } from '../../../public/client/consumer.js';
+import { OttlaError } from '../../../public/error.js';
 import type { Topic, TopicPartition } from '../../../public/types.js';
 import type { RunningCluster } from '../../cluster.js';
 
@@ -32,7 +33,9 @@ export async function planReset(
   const steps: Step[] = [];
   for (const { name: topic, partitions } of topics) {
     if (!read.some(offset => offset.topic === topic)) continue;
-    for (const { partition, logStart, highWatermark } of partitions) {
+    for (const { partition, leader, logStart, highWatermark, segments } of partitions) {
+      // Where its log ends is not known then: "latest" would be 0.
+      if (leader < 0 || segments === 0) throw new OttlaError('LEADER_NOT_AVAILABLE', `${topic}-${partition}`);
       const before = read.find(offset => offset.topic === topic && offset.partition === partition)?.offset;
       const within = (offset: bigint) =>
         offset < logStart ? logStart : offset > highWatermark ? highWatermark : offset;
