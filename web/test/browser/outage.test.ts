@@ -22,9 +22,14 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
     await tab.open(`${origin}/`);
     await tab.look(`await (await ottla.ready).createTopic({ name: 'lone', partitions: 3, replicationFactor: 1 })`);
     for (const partition of [0, 1, 2]) await write(partition, `in ${partition}`);
+    await tab.look(
+      `await new ottla.cluster.client.Kafka().admin().setOffsets({ groupId: 'g', offsets: [{ topic: 'lone', partition: 1, offset: 1n }] })`,
+    );
     await tab.show('messages');
     await tab.has('.records .quiet-words', '3 records');
-    broker = await tab.look(`return (await ottla.cluster.topics())[0].partitions[1].leader`);
+    broker = await tab.look(
+      `return (await ottla.cluster.topics()).find(({ name }) => name === 'lone').partitions[1].leader`,
+    );
     await tab.look(`await ottla.cluster.killBroker(of)`, broker);
   });
 
@@ -40,9 +45,15 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
   test('its figures are not known, and its topic has at least what the others have', async () => {
     await tab.show('topics');
     await tab.has('.topic-head tbody tr:nth-child(2)', 'not known');
-    expect(await tab.text('.topics tbody td')).toMatch(/^≥\s3$/);
+    expect(await tab.text('.topics tr:has([aria-current]) td')).toMatch(/^≥\s3$/);
     expect(await violations(tab)).toEqual([]);
     await tab.screenshot('leaderless-topics');
+  });
+
+  test('nor is it known how far a group is behind', async () => {
+    await tab.show('groups');
+    await tab.has('.group-offsets tbody tr:nth-child(2)', 'not known');
+    await tab.has('.group .quiet-words', 'at least 3 records behind');
   });
 
   test('a record of it is not said to be missing, and is read when its broker is back', async () => {

@@ -28,6 +28,8 @@ export const groupsEn = {
   'groups.nothing': 'nothing',
   'groups.lag': 'Lag',
   'groups.lag.all': { one: '{count} record behind', other: '{count} records behind' },
+  'groups.lag.least': { one: 'at least {count} record behind', other: 'at least {count} records behind' },
+  'groups.unknown': 'not known: no broker that runs has its log',
   'groups.offsets': 'How far {group} has read',
   'groups.last': 'Read up to',
   'groups.last.nothing': 'nothing',

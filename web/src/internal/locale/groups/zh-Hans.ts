@@ -29,6 +29,8 @@ export const groupsZhHans: Record<keyof typeof groupsEn, Message> = {
   'groups.nothing': '无',
   'groups.lag': '滞后',
   'groups.lag.all': '滞后 {count} 条',
+  'groups.lag.least': '至少滞后 {count} 条',
+  'groups.unknown': '未知：运行中的 Broker 都没有它的日志',
   'groups.offsets': '{group} 读到了哪里',
   'groups.last': '读到',
   'groups.last.nothing': '无',

@@ -4,6 +4,7 @@ import { html, nothing } from 'lit';
 import type { Group, GroupMember, TopicPartition } from '../../../public/types.js';
 import type { Changing } from '../../changing.js';
 import { clock, number } from '../../format.js';
+import { isKnown } from '../../known.js';
 import { text } from '../../locale.js';
 import { plainText } from '../../visible.js';
 import { confirm } from '../dialog.js';
@@ -95,11 +96,12 @@ export class GroupCard extends Screen {
 
   #group(group: Group) {
     const { id, state, protocol, coordinator, epoch, members } = group;
+    const all = this.grouping.partitionsOf(group);
     const isMoving = members.some(member => !isSame(member.assigned, member.target));
     return html`<article class="card group">
       <h3><code>${shownText(id, NAME_MAX)}</code> <span class="badge">${state}</span></h3>
       <p class="quiet-words">
-        ${text('groups.lag.all', { count: this.#lag(group, this.grouping.partitionsOf(group)) })} · ${text('groups.about', { protocol, broker: coordinator })}
+        ${text(all.every(isKnown) ? 'groups.lag.all' : 'groups.lag.least', { count: this.#lag(group, all) })} · ${text('groups.about', { protocol, broker: coordinator })}
         ${epoch === null ? nothing : html`· ${text('groups.epoch', { epoch })}`}
       </p>
       ${members.length > 0 ? this.#members(group, isMoving) : nothing} ${offsetTable(group, this.grouping)}

@@ -1,8 +1,9 @@
 /** How far a group has read, partition by partition. */
 
 import { html, nothing, type TemplateResult } from 'lit';
-import type { Group, TopicPartition } from '../../../public/types.js';
+import type { Group, Partition, TopicPartition } from '../../../public/types.js';
 import { duration, number } from '../../format.js';
+import { isKnown } from '../../known.js';
 import { text } from '../../locale.js';
 import { content } from '../fragments.js';
 import { addressOf } from '../screens.js';
@@ -25,25 +26,27 @@ export function offsetTable(group: Group, grouping: Grouping): TemplateResult | 
       </thead>
       <tbody>
         ${rows.map(row => {
-          const { topic, partition, highWatermark } = row;
+          const { topic, partition } = row;
           const isThis = (of: { topic: string; partition: number }) => of.topic === topic && of.partition === partition;
           const read = group.offsets.find(isThis);
           return html`<tr>
             <th scope="row"><code>${topic}-${partition}</code></th>
             <td>${lastWords(row, read?.offset ?? 0n, grouping.last.get(`${group.id} ${topic}-${partition}`))}</td>
             <td>
-              ${behind(grouping.lagOf(group, row), grouping.waiting.get(`${group.id} ${topic}-${partition}`))}
-              <span class="quiet-words">${
-                read
-                  ? text('groups.place', { next: number(read.offset), end: number(highWatermark) })
-                  : text('groups.unread', { end: number(highWatermark) })
-              }</span>
+              ${isKnown(row) ? behind(grouping.lagOf(group, row), grouping.waiting.get(`${group.id} ${topic}-${partition}`)) : '–'}
+              <span class="quiet-words">${place(row, read?.offset)}</span>
             </td>
           </tr>`;
         })}
       </tbody>
     </table>
   </div>`;
+}
+
+function place(partition: Partition, next: bigint | undefined): string {
+  if (!isKnown(partition)) return text('groups.unknown');
+  const end = number(partition.highWatermark);
+  return next === undefined ? text('groups.unread', { end }) : text('groups.place', { next: number(next), end });
 }
 
 /** The way to the record leads there even where nobody could tell what it holds. */

@@ -4,6 +4,7 @@ import type { PartitionOffset } from '../../../public/client/consumer.js';
 import { OttlaError } from '../../../public/error.js';
 import type { Topic, TopicPartition } from '../../../public/types.js';
 import type { RunningCluster } from '../../cluster.js';
+import { isKnown } from '../../known.js';
 
 /** As `kafka-consumer-groups --reset-offsets` has it. */
 export const RESETS = ['earliest', 'latest', 'shift', 'time', 'offset'] as const;
@@ -33,9 +34,10 @@ export async function planReset(
   const steps: Step[] = [];
   for (const { name: topic, partitions } of topics) {
     if (!read.some(offset => offset.topic === topic)) continue;
-    for (const { partition, leader, logStart, highWatermark, segments } of partitions) {
+    for (const log of partitions) {
+      const { partition, leader, logStart, highWatermark } = log;
       // Where its log ends is not known then: "latest" would be 0.
-      if (leader < 0 || segments === 0) throw new OttlaError('LEADER_NOT_AVAILABLE', `${topic}-${partition}`);
+      if (leader < 0 || !isKnown(log)) throw new OttlaError('LEADER_NOT_AVAILABLE', `${topic}-${partition}`);
       const before = read.find(offset => offset.topic === topic && offset.partition === partition)?.offset;
       const within = (offset: bigint) =>
         offset < logStart ? logStart : offset > highWatermark ? highWatermark : offset;

@@ -2,7 +2,7 @@
 
 import { topicConfigs } from '../../administration.js';
 import type { RunningCluster } from '../../cluster.js';
-import type { Group, Partition } from '../../../public/types.js';
+import type { Group } from '../../../public/types.js';
 
 export const CONFIGS = ['cleanup.policy', 'min.insync.replicas'] as const;
 
@@ -53,11 +53,6 @@ export class TopicFacts {
     this.#turn++;
     clearTimeout(this.#timer);
   }
-}
-
-/** Every log has a segment. Where no broker that runs has the log, its figures are zeros that mean nothing. */
-export function isKnown({ segments }: Partition): boolean {
-  return segments > 0;
 }
 
 function readersOf(groups: readonly Group[]): Map<string, string[]> {

@@ -4,13 +4,13 @@ import { html, nothing } from 'lit';
 import { addPartitions, moveReplicas } from '../../administration.js';
 import { failureOf, type Failure } from '../../failure.js';
 import { number, size } from '../../format.js';
+import { isKnown } from '../../known.js';
 import { text } from '../../locale.js';
 import type { Partition, Topic } from '../../../public/types.js';
 import { confirm } from '../dialog.js';
 import { failureWords } from '../fragments.js';
 import { guardComposition, Screen } from '../screen.js';
 import { addressOf } from '../screens.js';
-import { isKnown } from './topic-facts.js';
 
 export class TopicHead extends Screen {
   /** With the id of its topic: another may be selected by the time it comes. */

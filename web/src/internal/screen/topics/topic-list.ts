@@ -3,11 +3,12 @@
 import { html, nothing } from 'lit';
 import type { Topic } from '../../../public/types.js';
 import { number, size } from '../../format.js';
+import { isKnown } from '../../known.js';
 import { text } from '../../locale.js';
 import { shownText } from '../fragments.js';
 import { Screen } from '../screen.js';
 import { addressOf } from '../screens.js';
-import { CONFIGS, isKnown, TopicFacts } from './topic-facts.js';
+import { CONFIGS, TopicFacts } from './topic-facts.js';
 
 const GROUPS_SHOWN = 3;
 
