@@ -8,6 +8,8 @@ import { failureOf, type Failure } from '../../failure.js';
 
 /** How often it is looked at while something is on its way. */
 const LOOK_EVERY = 80;
+/** A look hands over every batch, and holds up the engine and the page meanwhile: for so many it waits a millisecond more. */
+const BATCHES_PER_MILLI = 25;
 /** As many answers as one producer tells of. */
 const ENDED_MAX = 12;
 
@@ -101,7 +103,7 @@ export class Producing extends Changing {
         this.changed();
         // What was sent meanwhile has not been seen yet.
         if (isIdle(this.pipeline) && sent === this.#sent) return;
-        await new Promise(later => setTimeout(later, LOOK_EVERY));
+        await new Promise(later => setTimeout(later, LOOK_EVERY + this.pipeline.batches.length / BATCHES_PER_MILLI));
       }
     } catch {
       // Its cluster has ended, and says so itself.
