@@ -2,9 +2,9 @@
 
 mod clock;
 mod cluster;
+mod cluster_dir;
 mod command;
 mod connection;
-mod data_dir;
 mod line;
 mod low_water;
 mod neighbours;

@@ -10,7 +10,7 @@ use ottla_core::{
 
 use super::{
     CannotStart, Command, Host, Membership, Neighbours, OnReady, OnRecovery, Options, Panicked, Stop, StorageOption,
-    Verb, address_of, data_dir::DataDir, port::HeldPort, process::Process, running::Running,
+    Verb, address_of, cluster_dir::ClusterDir, port::HeldPort, process::Process, running::Running,
 };
 
 /// What a cluster is started with.
@@ -61,7 +61,7 @@ pub struct Cluster {
     neighbours: Neighbours,
     on_told: OnTold,
     /// Of several nodes that keep files.
-    data: Option<DataDir>,
+    dir: Option<ClusterDir>,
 }
 
 /// A node's place, whether or not it runs.
@@ -98,24 +98,24 @@ impl Cluster {
             0 => format!("--voters {voters}"),
             _ => format!("--brokers {brokers} --controllers {controllers}"),
         };
-        let data = match &dir {
-            Some(dir) => DataDir::open(dir, (peers.len() > 1).then_some(&quorum)).map_err(CannotStart::Storage)?,
+        let shared = match &dir {
+            Some(dir) => ClusterDir::open(dir, (peers.len() > 1).then_some(&quorum)).map_err(CannotStart::Storage)?,
             None => None,
         };
         let membership = (peers.len() > 1).then(|| Membership {
-            cluster_id: data.as_ref().and_then(|data| data.cluster_id.clone()).unwrap_or_else(new_cluster_id),
+            cluster_id: shared.as_ref().and_then(|dir| dir.cluster_id.clone()).unwrap_or_else(new_cluster_id),
             peers,
             voters: voting.map(|index| BrokerId(i32::from(index) + 1)).collect(),
             is_broker: true,
         });
         let neighbours = Neighbours::default();
-        let mut cluster = Self { seats: Vec::new(), brokers, program, neighbours, on_told, data };
+        let mut cluster = Self { seats: Vec::new(), brokers, program, neighbours, on_told, dir: shared };
         let mut racks = racks.iter().cycle();
         for ((clients, peers), id) in ports.into_iter().zip(1..) {
             let is_broker = id <= i32::from(brokers);
-            let storage = match (&cluster.data, &dir) {
-                (Some(data), _) => {
-                    let log_dir = data.place(id, is_broker, [clients.address(), peers.address()]);
+            let storage = match (&cluster.dir, &dir) {
+                (Some(shared), _) => {
+                    let log_dir = shared.place(id, is_broker, [clients.address(), peers.address()]);
                     StorageOption::Files(log_dir.map_err(CannotStart::Storage)?)
                 }
                 (None, Some(dir)) => StorageOption::Files(dir.clone()),

@@ -21,14 +21,14 @@ use crate::storage::files::{CannotOpen, lock};
 /// topics, and every broker would remove its logs.
 const QUORUM: &str = "quorum.arguments";
 
-pub(super) struct DataDir {
+pub(super) struct ClusterDir {
     path: PathBuf,
     /// The one that any of its log dirs was made for.
     pub cluster_id: Option<String>,
     _lock: OwnedFd,
 }
 
-impl DataDir {
+impl ClusterDir {
     /// `quorum`: the arguments that say who votes. `None`, of both: a broker on its own, which has all of the directory.
     ///
     /// # Errors
