@@ -9,8 +9,17 @@ import type { FakeCluster } from './fake.js';
 const BUSY: Pipeline = {
   arriving: 3,
   batches: [
-    { number: 7, topic: 'orders', partition: 0, records: 40, bytes: 16_000, state: 'in-flight', attempts: 1 },
-    { number: 9, topic: 'orders', partition: 0, records: 1, bytes: 90, state: 'open', attempts: 0 },
+    {
+      number: 7,
+      topic: 'orders',
+      partition: 0,
+      records: 40,
+      bytes: 16_000,
+      state: 'in-flight',
+      behind: 1,
+      attempts: 1,
+    },
+    { number: 9, topic: 'orders', partition: 0, records: 1, bytes: 90, state: 'open', behind: 0, attempts: 0 },
     {
       number: 8,
       topic: 'orders',
@@ -18,6 +27,7 @@ const BUSY: Pipeline = {
       records: 2,
       bytes: 120,
       state: 'waiting',
+      behind: 0,
       attempts: 2,
       problem: 'NotLeaderOrFollowerException',
     },

@@ -61,7 +61,16 @@ test('what an earlier producer holds is shown until it is answered, and then how
 
 test('a producer with very many batches is looked at less often', async () => {
   await producing.send(LOAD, KNOBS);
-  const batch = { number: 1, topic: 't', partition: 0, records: 1, bytes: 80, state: 'waiting', attempts: 0 } as const;
+  const batch = {
+    number: 1,
+    topic: 't',
+    partition: 0,
+    records: 1,
+    bytes: 80,
+    state: 'waiting',
+    behind: 0,
+    attempts: 0,
+  } as const;
   made[0]!.change({ batches: Array.from({ length: 100_000 }, () => batch) });
   const look = vi.spyOn(made[0]!, 'look');
   await vi.advanceTimersByTimeAsync(2_000);

@@ -11,11 +11,11 @@ async function topicOf(partitions: number) {
 
 function batchesOf(partition: number, length: number): PipelineBatch[] {
   const batch = { topic: 't', partition, records: 1, bytes: 80, state: 'waiting', attempts: 0 } as const;
-  return Array.from({ length }, (_, number) => ({ ...batch, number }));
+  return Array.from({ length }, (_, number) => ({ ...batch, number, behind: length - 1 - number }));
 }
 
 test('of a hundred thousand batches the first are drawn, and the others counted', async () => {
-  const batches = batchesOf(1, 100_000);
+  const batches = batchesOf(1, 100_000).slice(0, 64);
   expect(queuesOf(batches, await topicOf(2))).toEqual({
     drawn: [
       { of: 't-0', first: [], more: 0 },

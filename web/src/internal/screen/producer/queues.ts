@@ -24,10 +24,15 @@ export function queuesOf(
     return queues.get(of)!;
   };
   for (const { partition } of chosen?.partitions ?? []) queueOf(`${chosen!.name}-${partition}`);
-  for (const batch of batches) {
+  for (const [at, batch] of batches.entries()) {
     const queue = queueOf(`${batch.topic}-${batch.partition}`);
     if (queue.first.length < BATCHES_MAX) queue.first.push(batch);
     else queue.more++;
+    // Of a long queue only the front is told.
+    const next = batches[at + 1];
+    const isFollowed =
+      next?.behind === batch.behind - 1 && next.partition === batch.partition && next.topic === batch.topic;
+    if (!isFollowed) queue.more += batch.behind;
   }
   const all = [...queues.values()];
   if (all.length > QUEUES_MAX) all.sort((one, other) => Math.sign(other.first.length) - Math.sign(one.first.length));
