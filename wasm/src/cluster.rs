@@ -14,6 +14,7 @@ mod groups;
 mod home;
 mod life;
 mod options;
+mod overdrawn;
 mod process;
 mod reserve;
 mod seat;
@@ -43,6 +44,7 @@ use crate::{
     broker::{OnRecovery, Question},
     channel::{Fault, Wire},
     client::PageClient,
+    idb::{IdbStorage, QUOTA_EXCEEDED},
     lock::WebLock,
     storage::PageStorage,
     world::World,
@@ -93,6 +95,21 @@ impl Cluster {
     /// One that cannot does not keep the others from it.
     pub async fn start(options: StartOptions, listener: Rc<dyn Listener>) -> Result<Self, Refusal> {
         options.check()?;
+        match Self::open(options.clone(), Rc::clone(&listener)).await {
+            // Others have filled the quota meanwhile. The room was kept for this.
+            Err(why)
+                if options.open == Open::Exclusive && why.detail.iter().any(|why| why.contains(QUOTA_EXCEEDED)) =>
+            {
+                let lock = door::lock(&options.name).await?;
+                IdbStorage::delete(&options::reserve_name(&options.name)).await.map_err(|_| why)?;
+                drop(lock);
+                Self::open(options, listener).await
+            }
+            opened => opened,
+        }
+    }
+
+    async fn open(options: StartOptions, listener: Rc<dyn Listener>) -> Result<Self, Refusal> {
         let world = World::new().map_err(|why| Refusal::new("no-storage", format!("{why:?}")))?;
         let Opened { name, storages, lock } = door::open(&options).await?;
         let (brokers, cluster_id) = (storages.len() as u16, home::cluster_id(&storages).await);
@@ -196,13 +213,10 @@ impl Cluster {
         Err(Refusal::closed())
     }
 
-    /// Where each broker keeps its log dir, to be read.
-    pub(crate) async fn storages(&self) -> Result<Vec<(i32, PageStorage)>, Refusal> {
-        let mut storages = Vec::new();
-        for seat in self.0.seats()? {
-            storages.push((seat.id.0, self.0.home.storage(&seat).await.map_err(Refusal::of_opening)?));
-        }
-        Ok(storages)
+    /// Where each broker keeps its log dir, to be read. `None`: it is lost, and the others have what it had.
+    pub(crate) async fn storages(&self) -> Result<Vec<Option<PageStorage>>, Refusal> {
+        let seats = self.0.seats()?;
+        door::most_of(join_all(seats.iter().map(|seat| self.0.home.storage(seat))).await)
     }
 }
 

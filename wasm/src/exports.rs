@@ -2,6 +2,7 @@
 
 use std::{future::poll_fn, pin::Pin, rc::Rc};
 
+use futures::future::try_join_all;
 use js_sys::{Promise, Uint8Array};
 use ottla_core::effect::{Outcome, StorageError, StorageErrorKind};
 use ottla_js::{error::Refusal, value::to_js};
@@ -15,6 +16,7 @@ use crate::{
     channel::Wire,
     cluster::{Cluster, Listener, Told},
     idb::Piece,
+    storage::PageStorage,
 };
 
 /// Bytes that were sent and that the broker has not read: with more, the connection is closed.
@@ -32,12 +34,12 @@ extern "C" {
     #[wasm_bindgen(method)]
     fn launch(this: &JsListener, place: &JsValue, port: MessagePort, on_recovery: &JsValue) -> Promise;
 
-    /// Takes files one after the other: whose it is, a name and a size, then as many bytes.
+    /// Takes each broker's files one after the other: a name and a size, then as many bytes.
     pub type FileSink;
     #[wasm_bindgen(method, catch)]
     fn file(this: &FileSink, broker: i32, name: &str, len: f64) -> Result<(), JsValue>;
     #[wasm_bindgen(method, catch)]
-    fn bytes(this: &FileSink, bytes: &Uint8Array) -> Result<(), JsValue>;
+    fn bytes(this: &FileSink, broker: i32, bytes: &Uint8Array) -> Result<(), JsValue>;
 }
 
 impl Listener for JsListener {
@@ -90,22 +92,23 @@ pub(crate) fn about(cluster: &Cluster) -> JsValue {
 }
 
 impl Cluster {
-    /// Every broker's files, one broker after the other.
+    /// Every broker's files, as they are at almost one moment: a log of before a broker has caught up must not come with metadata
+    /// of after it.
     pub(crate) async fn export(&self, sink: &FileSink) -> Told {
         let refused = |why: JsValue| StorageError {
             outcome: Outcome::Definite,
             kind: StorageErrorKind::Broken,
             detail: format!("the export was refused: {why:?}"),
         };
-        for (id, storage) in self.storages().await? {
+        let snapshot = async |(storage, id): (Option<PageStorage>, i32)| {
+            let Some(storage) = storage else { return Ok(()) };
             let snapshot = storage.snapshot(|piece| match piece {
                 Piece::File { name, len } => sink.file(id, &name, len as f64).map_err(refused),
-                Piece::Bytes(bytes) => sink.bytes(&bytes).map_err(refused),
+                Piece::Bytes(bytes) => sink.bytes(id, &bytes).map_err(refused),
             });
-            let taken = snapshot.await;
-            storage.close();
-            taken.map_err(Refusal::from)?;
-        }
+            snapshot.await
+        };
+        try_join_all(self.storages().await?.into_iter().zip(1..).map(snapshot)).await?;
         Ok(JsValue::UNDEFINED)
     }
 }

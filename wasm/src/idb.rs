@@ -41,6 +41,8 @@ pub use snapshot::Piece;
 
 /// Bytes of one record at most.
 const CHUNK_BYTES_MAX: u64 = 60 << 10;
+/// The platform's name for want of room.
+pub const QUOTA_EXCEEDED: &str = "QuotaExceededError";
 const NAMES: &str = "names";
 const CHUNKS: &str = "chunks";
 
@@ -231,7 +233,7 @@ fn storage_error(outcome: Outcome, why: &JsValue) -> StorageError {
         None => (String::new(), format!("{why:?}")),
     };
     let kind = match name.as_str() {
-        "QuotaExceededError" => StorageErrorKind::NoSpace,
+        QUOTA_EXCEEDED => StorageErrorKind::NoSpace,
         "AbortError" => StorageErrorKind::Aborted,
         "InvalidStateError" => StorageErrorKind::Gone,
         _ => StorageErrorKind::Broken,

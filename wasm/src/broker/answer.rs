@@ -112,6 +112,11 @@ pub struct Figures {
 }
 
 impl Figures {
+    /// The browser has none for it, and not the page alone, which may play a full disk.
+    pub fn is_out_of_room(&self) -> bool {
+        !self.is_filled && self.log_dir == "read-only" && self.why.as_deref() == Some("no-space")
+    }
+
     /// Whether the log dir is not well. One that is only being opened is.
     pub fn is_failing(&self) -> bool {
         self.log_dir == "read-only" || self.log_dir == "offline"

@@ -4,7 +4,7 @@
 
 use std::time::Duration;
 
-use futures::future::join_all;
+use futures::future::{join, join_all};
 use gloo_timers::future::sleep;
 use ottla_core::{
     client::{
@@ -41,9 +41,23 @@ impl Cluster {
 
     pub async fn delete_topic(&self, name: String) -> Told {
         self.check_writable()?;
-        match self.ask(Question::DeleteTopics { topics: vec![name] }, None).await? {
+        let delete = async || match self.ask(Question::DeleteTopics { topics: vec![name.clone()] }, None).await? {
             Reply::DeleteTopics(deleted) => self.each_done(deleted).await,
             _ => Err(unexpected()),
+        };
+        let (deleted, has_made_room) = match self.needs_room_of(&name).await {
+            false => return delete().await,
+            // A broker on its own does not start without the logs that its catalog names.
+            true if self.brokers() == 1 => (Ok(delete().await?), self.make_room_of(&name).await),
+            true => join(delete(), self.make_room_of(&name)).await,
+        };
+        if !has_made_room? || deleted.is_ok() {
+            return deleted;
+        }
+        match delete().await {
+            // The first try came through after all.
+            Err(why) if why.code == "UNKNOWN_TOPIC_OR_PARTITION" => Ok(JsValue::UNDEFINED),
+            deleted => deleted,
         }
     }
 

@@ -127,10 +127,22 @@ async fn snapshot(options: &StartOptions) -> Result<Vec<MemoryStorage>, Refusal>
     let brokers = options.check_size(size_of(name).await?.ok_or_else(missing)?)?;
     let databases = database_names(name, brokers);
     let sources = databases.iter().map(|name| IdbStorage::open_existing(name, Durability::Relaxed));
-    let sources = try_join_all(sources).await.map_err(Refusal::of_opening)?;
-    let memories = join_all(sources.iter().map(in_memory)).await;
-    sources.iter().for_each(IdbStorage::close);
-    memories.into_iter().collect::<Result<_, _>>().map_err(Refusal::of_opening)
+    let sources = most_of(join_all(sources).await)?;
+    let read = async |source: Option<IdbStorage>| match source {
+        Some(source) => in_memory(&source).await,
+        None => Ok(MemoryStorage::default()),
+    };
+    try_join_all(sources.into_iter().map(read)).await.map_err(Refusal::of_opening)
+}
+
+/// The storage of every broker, of which fewer than half may be lost.
+pub(super) fn most_of<T>(opened: Vec<Result<T, StorageError>>) -> Result<Vec<Option<T>>, Refusal> {
+    let has_most = opened.iter().flatten().count() * 2 > opened.len();
+    let each = opened.into_iter().map(|opened| match opened {
+        Err(why) if has_most && why.kind == StorageErrorKind::Missing => Ok(None),
+        opened => opened.map(Some).map_err(Refusal::of_opening),
+    });
+    each.collect()
 }
 
 /// The first name for a copy that nothing is kept under.

@@ -155,8 +155,17 @@ fn watch(inner: Weak<Inner>, seat: Weak<Seat>, offline: impl Future<Output = Tol
     spawn_local(async move {
         let told = offline.await;
         let (Some(inner), Some(seat)) = (inner.upgrade(), seat.upgrade()) else { return };
-        if Some(seat.run.get()) != run || !seat.is_running() || told.is_ok_and(|why| why.is_undefined()) {
+        if Some(seat.run.get()) != run || !seat.is_running() {
             return;
+        }
+        match told {
+            Ok(why) if why.is_undefined() => return,
+            Ok(_) => {}
+            // Its Worker is gone, which nothing else here would know.
+            Err(why) => {
+                seat.end();
+                seat.trouble.replace(Some(why));
+            }
         }
         if inner.home.world.clock.millis() - seat.started.get() > AGAIN {
             // What kept it from opening is in the status; the page may ask again.

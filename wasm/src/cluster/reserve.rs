@@ -21,11 +21,15 @@ use ottla_core::{
     effect::{StorageError, StorageErrorKind, WriteOp},
     error::ErrorCode,
     host::Storage,
+    rng::Rng,
 };
 use ottla_js::error::Refusal;
 
 use super::{Inner, seat::Seat};
-use crate::idb::{Durability, IdbStorage};
+use crate::{
+    broker::Figures,
+    idb::{Durability, IdbStorage},
+};
 
 /// More than what the brokers write before they take appends again.
 const BYTES: usize = 1024 * 1024;
@@ -73,8 +77,10 @@ impl Reserve {
         let kept = match at < BYTES as u64 {
             false => Ok(()),
             true => {
-                let zeros = Bytes::from(vec![0; BYTES - at as usize]);
-                storage.commit(vec![WriteOp::Append { file: FILE.into(), at, bytes: zeros.into() }], false).await
+                // Browsers compress what they keep: zeros would take no room.
+                let mut rng = Rng::new(1);
+                let noise: Bytes = (at..BYTES as u64).map(|_| rng.next_u64() as u8).collect();
+                storage.commit(vec![WriteOp::Append { file: FILE.into(), at, bytes: noise.into() }], false).await
             }
         };
         storage.close();
@@ -83,9 +89,7 @@ impl Reserve {
 
     async fn look(&self, seats: &[Rc<Seat>]) {
         let figures = join_all(seats.iter().map(|seat| seat.figures())).await;
-        let is_full = figures
-            .iter()
-            .any(|dir| !dir.is_filled && dir.log_dir == "read-only" && dir.why.as_deref() == Some("no-space"));
+        let is_full = figures.iter().any(Figures::is_out_of_room);
         let used = figures.iter().map(|dir| dir.stored_bytes as u64).sum();
         let is_kept = self.kept.borrow().is_some();
         if is_kept && is_full {

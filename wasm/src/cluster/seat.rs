@@ -22,6 +22,8 @@ pub struct Seat {
     pub run: Cell<u32>,
     /// What it kept is not there any more.
     pub is_lost: Cell<bool>,
+    /// Logs were removed under it since it ran.
+    pub may_be_shorter: Cell<bool>,
     /// What the page puts it through.
     pub troubles: Cell<Troubles>,
     /// Held while a broker is being started here.
@@ -49,6 +51,7 @@ impl Seat {
             run: Cell::new(0),
             troubles: Cell::default(),
             is_lost: Cell::new(false),
+            may_be_shorter: Cell::new(false),
             starting: Mutex::new(()),
             started: Cell::new(f64::NEG_INFINITY),
             events_before: Cell::new(0),
@@ -75,6 +78,7 @@ impl Seat {
         self.run.set(self.run.get() + 1);
         self.found.replace(found);
         self.trouble.take();
+        self.may_be_shorter.set(false);
         drop(self.process.replace(Some(process)));
     }
 
@@ -93,7 +97,12 @@ impl Seat {
     /// it is what it had found itself, but for ends of logs, which may have been cut since.
     pub async fn committed(&self) -> Option<Committed> {
         let known: Result<Option<Committed>, _> = told(self.ask(Question::Committed)).await;
-        known.unwrap_or_else(|_| self.found.borrow().clone().map(|found| Committed { ends: Vec::new(), ..found }))
+        let without_ends = |found| Committed { ends: Vec::new(), ..found };
+        match known {
+            Ok(known) if self.may_be_shorter.get() => known.map(without_ends),
+            Ok(known) => known,
+            Err(_) => self.found.borrow().clone().map(without_ends),
+        }
     }
 
     /// The page's `BrokerStanding`.

@@ -47,39 +47,52 @@ class Checksum {
   }
 }
 
+/** One broker's files, as they come. */
+class LogDir {
+  readonly files: Gathered[] = [];
+  readonly checksum = new Checksum();
+  #held: Uint8Array<ArrayBuffer>[] = [];
+  #heldBytes = 0;
+
+  file(path: string, size: number): void {
+    this.settle();
+    this.files.push({ name: path, parts: [], size });
+    this.checksum.file(path);
+  }
+
+  /** Whether a part was made of them. */
+  bytes(bytes: Uint8Array<ArrayBuffer>): boolean {
+    this.checksum.bytes(bytes);
+    this.#held.push(bytes);
+    this.#heldBytes += bytes.length;
+    if (this.#heldBytes < PART_BYTES) return false;
+    this.settle();
+    return true;
+  }
+
+  settle(): void {
+    if (this.#held.length > 0) this.files.at(-1)!.parts.push(new Blob(this.#held));
+    [this.#held, this.#heldBytes] = [[], 0];
+  }
+}
+
 export async function exportCluster(cluster: NativeCluster, onProgress: Progress): Promise<Blob> {
   const total = (await cluster.status()).storedBytes;
   const { clusterId, build, brokers } = cluster.about();
-  const files: Gathered[] = [];
-  const checksum = new Checksum();
+  const dirs = Array.from({ length: brokers }, () => new LogDir());
   let done = 0;
-  let held: Uint8Array<ArrayBuffer>[] = [];
-  let heldBytes = 0;
-  const settle = () => {
-    if (held.length > 0) files.at(-1)!.parts.push(new Blob(held));
-    [held, heldBytes] = [[], 0];
-  };
   await cluster.export({
-    file(broker, name, size) {
-      settle();
-      const path = `broker-${broker}/${name}`;
-      files.push({ name: path, parts: [], size });
-      checksum.file(path);
-    },
-    bytes(bytes) {
-      checksum.bytes(bytes);
-      held.push(bytes);
-      heldBytes += bytes.length;
+    file: (broker, name, size) => dirs[broker - 1]!.file(`broker-${broker}/${name}`, size),
+    bytes(broker, bytes) {
       done += bytes.length;
-      if (heldBytes < PART_BYTES) return;
-      settle();
-      onProgress(Math.min(done, total), total);
+      if (dirs[broker - 1]!.bytes(bytes)) onProgress(Math.min(done, total), total);
     },
   });
-  settle();
+  dirs.forEach(dir => dir.settle());
   onProgress(total, total);
-  const about = new Blob([JSON.stringify({ format: FORMAT, clusterId, build, brokers, checksum: checksum.value })]);
-  return pack([{ name: ABOUT, parts: [about], size: about.size }, ...files]);
+  const checksum = dirs.reduce((sum, dir) => (sum + dir.checksum.value) >>> 0, 0);
+  const about = new Blob([JSON.stringify({ format: FORMAT, clusterId, build, brokers, checksum })]);
+  return pack([{ name: ABOUT, parts: [about], size: about.size }, ...dirs.flatMap(dir => dir.files)]);
 }
 
 async function pack(files: Gathered[]): Promise<Blob> {
@@ -164,7 +177,9 @@ async function check(native: Native, file: Blob): Promise<About> {
   }
   const folders =
     about?.format === 1 ? [''] : Array.from({ length: about?.brokers ?? 1 }, (_, at) => `broker-${at + 1}/`);
-  const isWhole = folders.every(folder => IDENTITIES.some(identity => names.has(folder + identity)));
+  const there = folders.filter(folder => IDENTITIES.some(identity => names.has(folder + identity))).length;
+  // A broker may have lost its log dir before the export. Only the checksum tells that from a file that was cut short.
+  const isWhole = about?.checksum === undefined ? there === folders.length : there * 2 > folders.length;
   if (about === undefined || !isWhole) throw badFile('it holds no cluster');
   if ((about.checksum ?? checksum.value) !== checksum.value) throw badFile('it is not as it was exported');
   return about;

@@ -91,7 +91,7 @@ export interface Advanced {
 export interface FileSink {
   /** A file of that broker's log dir. */
   file(broker: number, name: string, length: number): void;
-  bytes(bytes: Uint8Array<ArrayBuffer>): void;
+  bytes(broker: number, bytes: Uint8Array<ArrayBuffer>): void;
 }
 
 export interface NativeProducer {

@@ -146,6 +146,28 @@ describe.each(BROWSERS)('in %s', (browserName, startBrowser) => {
     await tab.has('.record-table td', 'open again');
   });
 
+  test('a cluster that cannot be opened can be deleted, and another begun', async () => {
+    await inPage(`
+      await first.stop();
+      for (const broker of [1, 2]) {
+        const request = indexedDB.open('ottla-default.' + broker);
+        await new Promise(done => (request.onsuccess = done));
+        const transaction = request.result.transaction('names', 'readwrite');
+        const names = transaction.objectStore('names');
+        const epoch = names.get('broker.epoch');
+        epoch.onsuccess = () => names.put(epoch.result, 'meta.properties');
+        await new Promise(done => (transaction.oncomplete = done));
+        request.result.close();
+      }`);
+    await tab.open(`${server.origin}/`);
+    await isFitForAll('cannot-open', '.card.alarm', ['Read only', '只读']);
+    await tab.click('.card.alarm button.danger');
+    await tab.click('dialog button.danger');
+    await tab.has('#life-title', 'deleted');
+    await tab.click('.card button.primary');
+    await tab.has('.cluster-state', RUNNING.en);
+  });
+
   // W03, I3.
   test('W03: relaxed is never told as strict, and strict is what storage is asked for', async () => {
     await tab.show('storage');

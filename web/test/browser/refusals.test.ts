@@ -46,4 +46,42 @@ describe.each(BROWSERS)('in %s', (browserName, startBrowser) => {
     }
     expect(runs).toBeGreaterThan(0);
   });
+
+  test('W01: far beyond the quota, where nothing can be written, a topic is deleted all the same', async () => {
+    const found = await tab.look<object>(`${PRELUDE}
+      const faults = (${installFaults})();
+      await Cluster.delete('overdrawn');
+      const cluster = await withoutWorker(() => Cluster.start({ name: 'overdrawn' }));
+      for (const name of ['t', 'large']) await cluster.createTopic({ name, partitions: 1 });
+      await send(cluster, 0, 5);
+      const large = () => cluster.produce({ topic: 'large', partition: 0, records: [{ value: new Uint8Array(900_000) }] });
+      for (let batch = 0; batch < 3; batch++) await large();
+      faults.arm('overdrawn', 1);
+      const refused = await refusal(large());
+      await cluster.deleteTopic('large');
+      while ((await cluster.status()).state !== 'online') await rest(100);
+      await send(cluster, 0, 5);
+      const ends = (await cluster.topics()).map(({ name, partitions }) => name + ' ' + partitions[0].logEnd);
+      const result = { refused, ends, missing: await missing(cluster) };
+      await cluster.stop();
+      return result;`);
+    expect(found).toEqual({ refused: 'KAFKA_STORAGE_ERROR', ends: ['t 10'], missing: [] });
+  });
+
+  test('W01: a cluster starts by the room that it kept back, where others have taken all else', async () => {
+    const found = await tab.look<object>(`${PRELUDE}
+      const faults = (${installFaults})();
+      await Cluster.delete('crowded');
+      const start = () => withoutWorker(() => Cluster.start({ name: 'crowded' }));
+      let cluster = await start();
+      await cluster.createTopic({ name: 't', partitions: 1 });
+      await send(cluster, 0, 5);
+      cluster.kill();
+      faults.arm('quota', 1);
+      cluster = await start();
+      const result = { why: (await cluster.status()).why, missing: await missing(cluster) };
+      await cluster.stop();
+      return result;`);
+    expect(found).toEqual({ why: 'no-space', missing: [] });
+  });
 });

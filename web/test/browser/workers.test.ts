@@ -161,6 +161,22 @@ describe.each(BROWSERS)('in %s', (browserName, startBrowser) => {
     expect(found).toEqual({ states: ['serving', 'down', 'serving'], hasTrouble: [false, true, false], missing: [] });
   });
 
+  test('with one database lost, the cluster is still exported and looked into', async () => {
+    const found = await tab.look<object>(`${PRELUDE}
+      for (const name of ['lossy', 'saved']) await Cluster.delete(name);
+      const cluster = await Cluster.start({ name: 'lossy' });
+      await cluster.createTopic({ name: 't', partitions: 3 });
+      for (const partition of [0, 1, 2]) await send(cluster, partition, 5);
+      await new Promise(done => (indexedDB.deleteDatabase('ottla-lossy.2').onsuccess = done));
+      const file = await cluster.export();
+      const others = [await Cluster.start({ name: 'lossy', open: 'read-only' }), await Cluster.import(file, { name: 'saved' })];
+      const result = [];
+      for (const other of others) result.push(await missing(other));
+      for (const each of [cluster, ...others]) each.kill();
+      return result;`);
+    expect(found).toEqual([[], []]);
+  });
+
   // The rates and times are promised for Chromium.
   if (browserName !== 'chromium') return;
 

@@ -124,6 +124,9 @@ export const en = {
   'notice.not-persisted': 'The browser did not agree to keep the records. An export is the safe copy.',
   'notice.crashed':
     'The cluster’s worker stopped at an error and has been started again. What was acknowledged is stored.',
+  'storage.delete': 'Delete cluster',
+  'storage.delete.title': 'Delete the cluster?',
+  'storage.delete.words': 'Every topic and record is deleted from this browser, and no broker runs.',
   'dialog.no': 'Cancel',
 
   'cluster.title': 'Cluster',

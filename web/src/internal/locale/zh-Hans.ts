@@ -113,6 +113,9 @@ export const zhHans: Catalogue = {
   'notice.persisted': '浏览器会保留这些消息。',
   'notice.not-persisted': '浏览器没有同意保留这些消息。导出的文件才是可靠的副本。',
   'notice.crashed': '集群的 Worker 因错误停止，已重新启动。所有已确认的内容都已存储。',
+  'storage.delete': '删除集群',
+  'storage.delete.title': '删除集群？',
+  'storage.delete.words': '所有主题和消息都会从这个浏览器中删除，并且不再运行 Broker。',
   'dialog.no': '取消',
 
   'cluster.title': '集群',

@@ -3,6 +3,7 @@
 import { html, nothing } from 'lit';
 import { size } from '../format.js';
 import { text, textIfKnown } from '../locale.js';
+import { deleteCluster } from './delete-cluster.js';
 import { failureWords, shownText } from './fragments.js';
 import { Screen } from './screen.js';
 
@@ -20,7 +21,7 @@ export class LifeScreen extends Screen {
         return html`<section class="card alarm" aria-labelledby="life-title">
           <h2 id="life-title">${text('life.failed')}</h2>
           <p>${failureWords(life.failure)}</p>
-          ${this.#startButtons()}
+          ${this.#startButtons(life.failure.code === 'cannot-open')}
         </section>`;
       case 'ended':
         return html`<section class="card alarm" aria-labelledby="life-title">
@@ -53,9 +54,13 @@ export class LifeScreen extends Screen {
     </section>`;
   }
 
-  #startButtons() {
+  /** `isStuck`: what is stored keeps it from starting, perhaps for want of room. It may be readable all the same. */
+  #startButtons(isStuck = false) {
+    const waysOut = html`<button @click=${() => this.session.start('read-only')}>${text('in-use.read-only')}</button>
+      <button class="danger" @click=${() => deleteCluster(this, this.session)}>${text('storage.delete')}</button>`;
     return html`<p class="buttons">
       <button class="primary" @click=${() => this.session.start()}>${text('life.start')}</button>
+      ${isStuck ? waysOut : nothing}
     </p>`;
   }
 

@@ -8,9 +8,10 @@
  * - `abort`: the `at`th request aborts its transaction. Once.
  * - `quota`: from the `at`th write on there is no more room than was used by then. As in Chromium, the transaction only
  *   aborts, and no request of it says why (I1). What is deleted makes room.
+ * - `overdrawn`: the same, with half of what was used by then: Chromium's own files grow past its quota, and are counted.
  * - `lost`: opening or reading or writing finds the database closed, at the `at`th attempt (I4). Once.
  */
-export type FaultKind = 'abort' | 'quota' | 'lost';
+export type FaultKind = 'abort' | 'quota' | 'overdrawn' | 'lost';
 
 export interface Faults {
   /** What was refused first since `arm`, or nothing yet. */
@@ -81,6 +82,7 @@ export function installFaults(): Faults {
   methods.put = function (value: unknown, key?: IDBValidKey) {
     const bytes = value instanceof Uint8Array ? value.length : NAME_BYTES;
     if (isDue('quota', 'put')) room = used();
+    if (isDue('overdrawn', 'put')) room = used() / 2;
     const request = put.call(this, value, key);
     set(this, place(this, key!), { key: key!, bytes });
     if (isDue('abort', 'put')) this.transaction.abort();

@@ -25,8 +25,5 @@ export const storageEn = {
   'storage.reset': 'Reset',
   'storage.reset.title': 'Reset the cluster?',
   'storage.reset.words': 'Every topic and record is deleted, and an empty cluster starts.',
-  'storage.delete': 'Delete cluster',
-  'storage.delete.title': 'Delete the cluster?',
-  'storage.delete.words': 'Every topic and record is deleted from this browser, and no broker runs.',
   'storage.words': 'Records are stored unencrypted, for every page of this site to see.',
 } as const;

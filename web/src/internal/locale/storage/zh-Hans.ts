@@ -27,8 +27,5 @@ export const storageZhHans: Record<keyof typeof storageEn, Message> = {
   'storage.reset': '重置',
   'storage.reset.title': '重置集群？',
   'storage.reset.words': '所有主题和消息都会被删除，然后启动一个空集群。',
-  'storage.delete': '删除集群',
-  'storage.delete.title': '删除集群？',
-  'storage.delete.words': '所有主题和消息都会从这个浏览器中删除，并且不再运行 Broker。',
   'storage.words': '消息以未加密的形式存储，本站的每个页面都能看到。',
 };

@@ -3,6 +3,7 @@
 import { html, nothing } from 'lit';
 import { number, size } from '../../format.js';
 import { text } from '../../locale.js';
+import { deleteCluster } from '../delete-cluster.js';
 import { confirm } from '../dialog.js';
 import { Screen } from '../screen.js';
 
@@ -48,7 +49,7 @@ export class StoragePanel extends Screen {
           this.session.canWrite
             ? html`<p class="buttons">
               <button class="small danger" @click=${this.#reset}>${text('storage.reset')}</button>
-              <button class="small danger" @click=${this.#delete}>${text('storage.delete')}</button>
+              <button class="small danger" @click=${() => deleteCluster(this, this.session)}>${text('storage.delete')}</button>
             </p>`
             : nothing
         }
@@ -162,14 +163,5 @@ export class StoragePanel extends Screen {
       yes: text('storage.reset'),
     };
     if (await confirm(this, question)) await this.session.reset();
-  };
-
-  #delete = async () => {
-    const question = {
-      title: text('storage.delete.title'),
-      words: text('storage.delete.words'),
-      yes: text('storage.delete'),
-    };
-    if (await confirm(this, question)) await this.session.delete();
   };
 }

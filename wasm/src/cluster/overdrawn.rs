@@ -1,0 +1,87 @@
+//! Deleting a topic when the browser takes no write at all.
+//!
+//! Chromium counts the files of its own database, which grow past the quota by far more than any room that could be kept back.
+//! Then not even the decision to delete can be written. A transaction that only deletes is still taken, and its room comes back
+//! once every database was closed for a while. So the logs go first, under brokers that have ended, and the decision follows.
+
+use std::{rc::Rc, time::Duration};
+
+use futures::future::join_all;
+use gloo_timers::future::sleep;
+use ottla_core::{effect::WriteOp, host::Storage, log::layout};
+use ottla_js::error::Refusal;
+
+use super::{Cluster, seat::Seat};
+
+/// Between two looks, and how many there are: longer than a read-only dir waits before it tries again.
+const LOOK: Duration = Duration::from_millis(200);
+const LOOKS: u32 = 40;
+/// Chromium tidies up two seconds after the last database was closed.
+const CLOSED: Duration = Duration::from_secs(3);
+const STARTS_MAX: u32 = 8;
+/// Of all that is stored a topic has one part in so many at least. For less, brokers that can be read are not ended.
+const SHARE: u64 = 10;
+
+impl Cluster {
+    /// Whether there is no room, and the topic takes enough of it.
+    pub(super) async fn needs_room_of(&self, topic: &str) -> bool {
+        let seats = self.0.seats().unwrap_or_default();
+        if topic.starts_with("__") || !is_out_of_room(&seats).await {
+            return false;
+        }
+        let (mut of_topic, mut of_all) = (0, 0);
+        for seat in &seats {
+            let (bytes, used) = self.logs_of(seat, topic, false).await.unwrap_or_default();
+            (of_topic, of_all) = (of_topic + bytes, of_all + used);
+        }
+        of_topic * SHARE > of_all
+    }
+
+    /// Removes the logs of a topic that is being deleted, unless room comes without that. Whether it did.
+    pub(super) async fn make_room_of(&self, topic: &str) -> Result<bool, Refusal> {
+        let seats = self.0.seats()?;
+        for _ in 0..LOOKS {
+            if !is_out_of_room(&seats).await {
+                return Ok(false);
+            }
+            sleep(LOOK).await;
+        }
+        let ran: Vec<_> = seats.iter().filter(|seat| seat.is_running()).collect();
+        for seat in &seats {
+            seat.end();
+            seat.may_be_shorter.set(true);
+        }
+        // What stays where that fails goes with the topic.
+        join_all(seats.iter().map(|seat| self.logs_of(seat, topic, true))).await;
+        let mut started = Ok(());
+        for _ in 0..STARTS_MAX {
+            ran.iter().for_each(|seat| seat.end());
+            sleep(CLOSED).await;
+            ran.iter().for_each(|seat| drop(seat.trouble.replace(Some(Refusal::closed()))));
+            started = self.reopen().await;
+            if started.is_ok() {
+                break;
+            }
+        }
+        started.map(|()| true)
+    }
+
+    /// Bytes of the topic's logs in a log dir, and of everything there.
+    async fn logs_of(&self, seat: &Seat, topic: &str, removes: bool) -> Result<(u64, u64), Refusal> {
+        let storage = self.0.home.storage(seat).await.map_err(Refusal::of_opening)?;
+        let of = |file: &str| Some(layout::parse_partition_dir(layout::parse(file)?.0)?.0 == topic);
+        let mut files = storage.list(String::new()).await?;
+        files.retain(|entry| of(&entry.file) == Some(true));
+        let bytes = (files.iter().map(|entry| entry.len).sum(), storage.used());
+        if removes {
+            storage.commit(files.into_iter().map(|entry| WriteOp::Remove { file: entry.file }).collect(), true).await?;
+        }
+        Ok(bytes)
+    }
+}
+
+/// Whether most brokers run, and the browser has no room for them.
+async fn is_out_of_room(seats: &[Rc<Seat>]) -> bool {
+    let figures = join_all(seats.iter().map(|seat| seat.figures())).await;
+    figures.iter().filter(|figures| figures.is_out_of_room()).count() * 2 > seats.len()
+}
