@@ -187,6 +187,8 @@ impl Cluster {
 
     /// The end, mid-air.
     pub fn kill(&self) {
+        // Whoever still waits for a seat holds it, and its broker must not outlive the lock.
+        self.0.seats().iter().flatten().for_each(|seat| seat.end());
         drop(self.0.running.take());
     }
 

@@ -5,7 +5,7 @@ use std::{future::poll_fn, pin::Pin, rc::Rc};
 use futures::future::try_join_all;
 use js_sys::{Promise, Uint8Array};
 use ottla_core::effect::{Outcome, StorageError, StorageErrorKind};
-use ottla_js::{error::Refusal, value::to_js};
+use ottla_js::value::to_js;
 use serde::Serialize;
 use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::future_to_promise;

@@ -46,6 +46,8 @@ impl Cluster {
             }
             sleep(LOOK).await;
         }
+        // The cluster may have been stopped meanwhile, and be another tab's.
+        let seats = self.0.seats()?;
         let ran: Vec<_> = seats.iter().filter(|seat| seat.is_running()).collect();
         for seat in &seats {
             seat.end();
@@ -57,6 +59,7 @@ impl Cluster {
         for _ in 0..STARTS_MAX {
             ran.iter().for_each(|seat| seat.end());
             sleep(CLOSED).await;
+            self.0.seats()?;
             ran.iter().for_each(|seat| drop(seat.trouble.replace(Some(Refusal::closed()))));
             started = self.reopen().await;
             if started.is_ok() {

@@ -159,6 +159,21 @@ async fn all_are_open_again_though_one_was_being_started() {
     cluster.stop().await;
 }
 
+/// W4: the lock goes with the cluster, and so must every broker.
+#[wasm_bindgen_test]
+async fn a_broker_that_waits_for_the_others_ends_with_its_cluster() {
+    let cluster = start(&fresh("killed-starting").await).await;
+    let epoch = async || number(&standing(&cluster, 1, "epoch").await);
+    let before = epoch().await;
+    (1..=3).for_each(|broker| cluster.kill_broker(broker).expect("it runs"));
+    let kill = async {
+        until("it waits", async || epoch().await > before).await;
+        cluster.kill();
+    };
+    let (started, ()) = join(cluster.start_broker(1), kill).await;
+    assert_eq!(started.err().map(|why| why.code), Some("closed"));
+}
+
 #[wasm_bindgen_test]
 async fn a_lost_connection_to_the_room_that_is_kept_back_is_no_want_of_room() {
     let options = fresh("lost-room").await;
