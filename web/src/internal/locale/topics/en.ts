@@ -11,6 +11,7 @@ export const topicsEn = {
   'topic.delete': 'Delete topic',
   'topic.delete.title': 'Delete topic {topic}?',
   'topic.delete.words': 'Its records are gone for good, and their room is free again.',
+  'topic.deleting': 'It is being deleted.',
   'partition.leader': 'Leader',
   'partition.no-leader': 'none for now',
   'partition.leader-epoch': 'broker {leader}, epoch {epoch}',

@@ -13,6 +13,7 @@ export const topicsZhHans: Record<keyof typeof topicsEn, Message> = {
   'topic.delete': '删除主题',
   'topic.delete.title': '删除主题 {topic}？',
   'topic.delete.words': '它的消息将永久消失，所占空间会被释放。',
+  'topic.deleting': '正在删除。',
   'partition.leader': '领导者副本',
   'partition.no-leader': '暂无',
   'partition.leader-epoch': 'Broker {leader}，纪元 {epoch}',

@@ -15,6 +15,8 @@ import { addressOf } from '../screens.js';
 export class TopicHead extends Screen {
   /** With the id of its topic: another may be selected by the time it comes. */
   #failed: { id: string; failure: Failure } | undefined;
+  /** The id of the one that is being deleted, which on full storage takes half a minute. */
+  #deleting: string | undefined;
 
   override render() {
     const topic = this.session.selectedTopic;
@@ -50,6 +52,7 @@ export class TopicHead extends Screen {
         </div>
         ${failure ? html`<p class="failure" role="alert"><span aria-hidden="true">!</span> ${failureWords(failure)}</p>` : nothing}
         ${this.session.canWrite ? this.#changes(topic) : nothing}
+        ${this.#deleting === topic.id ? html`<label>${text('topic.deleting')} <progress></progress></label>` : nothing}
       </section>
     `;
   }
@@ -108,8 +111,10 @@ export class TopicHead extends Screen {
       yes: text('topic.delete'),
     });
     if (!isSure) return;
+    this.#deleting = topic.id;
+    this.requestUpdate();
     await this.#try(topic.id, async () => {
-      await this.session.cluster?.deleteTopic(topic.name);
+      await this.session.cluster?.deleteTopic(topic.name).finally(() => (this.#deleting = undefined));
       this.session.notices.say('notice.deleted', { topic: topic.name });
     });
   }
