@@ -42,6 +42,10 @@ impl Rng {
         bytes[8..].copy_from_slice(&self.next_u64().to_be_bytes());
         bytes[6] = (bytes[6] & 0x0f) | 0x40;
         bytes[8] = (bytes[8] & 0x3f) | 0x80;
+        // In base64 it would begin with a dash, which Kafka's tools take for an option (`Uuid.randomUuid`).
+        if bytes[0] >> 2 == 62 {
+            bytes[0] ^= 0x80;
+        }
         bytes
     }
 }
@@ -49,6 +53,12 @@ impl Rng {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn no_identity_begins_with_a_dash() {
+        let mut rng = Rng::new(1);
+        assert!((0..1_000).all(|_| !crate::ids::DirectoryId(rng.uuid()).to_string().starts_with('-')));
+    }
 
     #[test]
     fn rests_grow_and_stay_under_their_bound() {
