@@ -8,7 +8,7 @@ import { failureOf, type Failure } from '../../failure.js';
 
 /** How often it is looked at while something is on its way. */
 const LOOK_EVERY = 80;
-/** A look hands over every batch, and holds up the engine and the page meanwhile: for so many it waits a millisecond more. */
+/** A look hands over many batches, and holds up the engine and the page meanwhile: for so many it waits a millisecond more. */
 const BATCHES_PER_MILLI = 25;
 /** As many answers as one producer tells of. */
 const ENDED_MAX = 12;

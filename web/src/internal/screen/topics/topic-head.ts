@@ -15,7 +15,7 @@ import { addressOf } from '../screens.js';
 export class TopicHead extends Screen {
   /** With the id of its topic: another may be selected by the time it comes. */
   #failed: { id: string; failure: Failure } | undefined;
-  /** The id of the one that is being deleted, which on full storage takes half a minute. */
+  /** The id of the one that is being deleted, which on full storage takes many seconds. */
   #deleting: string | undefined;
 
   override render() {
