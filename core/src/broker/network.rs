@@ -4,7 +4,7 @@
 //!
 //! Kafka keeps one request of a connection in hand. Here a Produce may follow while Produces before it are in hand, up to
 //! `requests_in_hand_max`; appends and answers keep their order. Memory of requests that are read or in hand is bounded: a
-//! frame is read on only once its length was set aside, and one that was begun may always be finished.
+//! frame is read on only once its length was set aside. One that was begun may be finished, unless others wait long for its room.
 
 mod audit;
 mod connection;
@@ -40,6 +40,9 @@ const READ_AHEAD_BYTES: u64 = 128 * 1024;
 /// Silent connections are looked for this many times per `connections.max.idle.ms`.
 const IDLE_CHECKS: u32 = 10;
 const IDLE_CHECK_MIN: Duration = Duration::from_millis(100);
+/// How long a frame that does not come whole may keep others waiting for its room. Heartbeats are among those, so this is well
+/// below `broker.session.timeout.ms`.
+const UNFINISHED_MAX: Duration = Duration::from_secs(2);
 
 /// What of the network is ours to choose, where Kafka has no such setting or leaves it open.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -72,6 +75,8 @@ pub(super) struct Network {
     next_processor: u32,
     /// Those whose next frame waits for memory.
     starved: VecDeque<ConnectionId>,
+    /// When those that keep them waiting are looked for.
+    unfinished_check_at: Option<Instant>,
     /// Bytes of frames that are under way or in hand.
     memory: u64,
     /// Closed and not yet told to whoever holds requests of theirs.
@@ -88,6 +93,7 @@ impl Network {
             processors: Vec::new(),
             next_processor: 0,
             starved: VecDeque::new(),
+            unfinished_check_at: None,
             memory: 0,
             closed: Vec::new(),
             idle_check_at: None,
@@ -139,8 +145,7 @@ impl Network {
     }
 
     pub fn close_all(&mut self, turn: &mut Turn<'_>, why: CloseReason) {
-        let all: Vec<ConnectionId> = self.connections.keys().copied().collect();
-        all.into_iter().for_each(|id| self.close(turn, id, why));
+        self.close_each(turn, why, |_| true);
     }
 
     /// Connections that ended since this was asked last.
@@ -213,6 +218,7 @@ impl Network {
             Next::Held => self.adjust_reading(turn, id, true),
             Next::Starved => {
                 self.starved.push_back(id);
+                self.unfinished_check_at.get_or_insert(turn.now.monotonic + UNFINISHED_MAX);
                 self.adjust_reading(turn, id, true);
             }
             Next::Close(why) => self.close(turn, id, why),
@@ -256,11 +262,27 @@ impl Network {
 
     pub fn next_deadline(&self, now: Instant) -> Option<Instant> {
         let processors = self.processors.iter().filter_map(|processor| processor.next_deadline(now));
-        processors.fold(self.idle_check_at, |soonest, due| sooner(soonest, Some(due)))
+        processors.fold(sooner(self.idle_check_at, self.unfinished_check_at), |soonest, due| sooner(soonest, Some(due)))
+    }
+
+    pub fn on_tick(&mut self, turn: &mut Turn<'_>, config: &BrokerConfig) {
+        self.close_unfinished(turn);
+        self.close_idle(turn, config);
+    }
+
+    /// Closes connections that announced a frame and do not send it, while others wait for what was set aside.
+    fn close_unfinished(&mut self, turn: &mut Turn<'_>) {
+        let now = turn.now.monotonic;
+        if self.unfinished_check_at.is_none_or(|at| at > now) {
+            return;
+        }
+        self.unfinished_check_at = Some(now + UNFINISHED_MAX);
+        let is_late = |connection: &Connection| connection.awaited_since().is_some_and(|at| at + UNFINISHED_MAX <= now);
+        self.close_each(turn, CloseReason::Unfinished, is_late);
     }
 
     /// Closes connections that were silent for `connections.max.idle.ms` while nothing of theirs was in hand.
-    pub fn on_tick(&mut self, turn: &mut Turn<'_>, config: &BrokerConfig) {
+    fn close_idle(&mut self, turn: &mut Turn<'_>, config: &BrokerConfig) {
         let now = turn.now.monotonic;
         if self.idle_check_at.is_none_or(|at| at > now) {
             return;
@@ -269,9 +291,13 @@ impl Network {
         let is_idle = |connection: &Connection| {
             connection.in_hand() == 0 && now.since(connection.last_active) >= config.connection_idle_max
         };
-        let idle: Vec<ConnectionId> =
-            self.connections.iter().filter(|(_, connection)| is_idle(connection)).map(|(id, _)| *id).collect();
-        idle.into_iter().for_each(|id| self.close(turn, id, CloseReason::Idle));
+        self.close_each(turn, CloseReason::Idle, is_idle);
+    }
+
+    fn close_each(&mut self, turn: &mut Turn<'_>, why: CloseReason, is_meant: impl Fn(&Connection) -> bool) {
+        let meant = self.connections.values().filter(|connection| is_meant(connection));
+        let meant: Vec<ConnectionId> = meant.map(|connection| connection.id).collect();
+        meant.into_iter().for_each(|id| self.close(turn, id, why));
     }
 
     fn forget(&mut self, turn: &mut Turn<'_>, connection: Connection, why: CloseReason) {
@@ -292,6 +318,7 @@ impl Network {
 
     fn feed_starved(&mut self) {
         if self.memory < self.limits.request_memory_max {
+            self.unfinished_check_at = None;
             std::mem::take(&mut self.starved).into_iter().for_each(|id| self.make_runnable(id));
         }
     }

@@ -153,6 +153,8 @@ words! {
         /// A Produce with acks=0 failed: closing is the only way to say so.
         Acks0Failed = "acks0-failed",
         Idle = "idle",
+        /// A frame did not come whole while others waited for the memory that was set aside for it.
+        Unfinished = "unfinished",
         /// A request that the active controller answers got no answer from any.
         NoController = "no-controller",
         TooMany = "too-many",

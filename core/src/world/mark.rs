@@ -114,15 +114,11 @@ fn of_wait(why: WaitReason) -> &'static str {
     why.name()
 }
 
-/// A world has no ten thousand connections, no answer that its version cannot say, and no controller that is looked for in
-/// vain for so long. What a broker notes in its last
-/// turn goes with its process.
+/// A world has no ten thousand connections, no answer that its version cannot say, no controller that is looked for in vain
+/// for so long, and hardly a frame that keeps all others waiting. What a broker notes in its last turn goes with its process.
 fn of_close(why: CloseReason) -> Option<&'static str> {
-    let is_elsewhere = matches!(
-        why,
-        CloseReason::TooMany | CloseReason::Unencodable | CloseReason::NoController | CloseReason::Stopping
-    );
-    (!is_elsewhere).then(|| why.name())
+    use CloseReason::{NoController, Stopping, TooMany, Unencodable, Unfinished};
+    (!matches!(why, TooMany | Unencodable | NoController | Unfinished | Stopping)).then(|| why.name())
 }
 
 fn of_error(error: ErrorCode) -> Option<&'static str> {

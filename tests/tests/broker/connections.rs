@@ -149,6 +149,26 @@ fn memory_of_requests_is_bounded_and_begun_ones_end() {
 }
 
 #[test]
+fn a_frame_that_never_comes_keeps_others_waiting_for_two_seconds() {
+    let network = NetworkLimits { request_memory_max: 1000, ..NetworkLimits::default() };
+    let mut broker = with_topic(limited(network));
+    broker.send(1, &100_000_i32.to_be_bytes());
+    // It is in nobody's way.
+    broker.wait(60_000);
+    assert!(!broker.is_closed(1));
+    broker.open(2);
+    broker.send(2, &produce(6, -1, "waits"));
+    for _ in 0..19 {
+        broker.send(1, &[0]);
+        broker.wait(100);
+    }
+    assert_eq!(produced(&mut broker, 2), None);
+    broker.wait(100);
+    assert_eq!(produced(&mut broker, 2), Some(Produced { error: 0, base_offset: 0 }));
+    assert_eq!(closed_because(&broker), [CloseReason::Unfinished]);
+}
+
+#[test]
 fn a_silent_connection_is_closed_and_one_that_waits_is_not() {
     let mut broker = start(configured(&[("connections.max.idle.ms", "2000")]));
     broker.open(1);

@@ -71,6 +71,7 @@ pub(super) struct Connection {
     splitter: FrameSplitter,
     /// Of the frame under way, or of `held`.
     reserved: u64,
+    reserved_at: Instant,
     /// Read, and not yet allowed to go on.
     held: Option<Request>,
     in_hand: VecDeque<InHand>,
@@ -97,6 +98,7 @@ impl Connection {
             newly_reserved: 0,
             splitter: FrameSplitter::default(),
             reserved: 0,
+            reserved_at: now,
             held: None,
             in_hand: VecDeque::new(),
         }
@@ -123,6 +125,11 @@ impl Connection {
     /// Bytes that the network has set aside for it.
     pub fn memory(&self) -> u64 {
         self.reserved + self.in_hand.iter().map(|request| request.bytes).sum::<u64>()
+    }
+
+    /// Since when a frame has its room, if all that is missing is the peer's bytes.
+    pub fn awaited_since(&self) -> Option<Instant> {
+        (self.reserved > 0 && self.held.is_none() && !self.is_runnable).then_some(self.reserved_at)
     }
 
     /// The next request, if there is one and it may go on.
@@ -160,7 +167,7 @@ impl Connection {
                 return Err(Unread::Starved);
             }
             self.reserved = u64::from(bytes);
-            self.newly_reserved = self.reserved;
+            (self.newly_reserved, self.reserved_at) = (self.reserved, turn.now.monotonic);
         }
         let Some(frame) = self.splitter.next_frame(bytes_max).map_err(bad_length)? else { return Err(Unread::Nothing) };
         let (head, body) = RequestHead::decode(frame.clone(), self.listener, bytes_max).map_err(|why| {
