@@ -47,10 +47,10 @@ pub fn split_response(frame: &Bytes, api: Api, version: i16) -> Result<(i32, Byt
     Ok((correlation, frame.slice(decoder.offset()..)))
 }
 
-/// Reads a body, all of it.
+/// Reads a body. What follows it in its frame is passed over, as Kafka does: librdkafka asks for all topics with three bytes more.
 pub fn decode<M: KafkaDecode>(body: Bytes, version: i16) -> Result<M, DecodeError> {
     let limits = limits::decode_limits(body.len());
-    M::decode_from_bytes(body, ApiVersion::new(version), limits)
+    M::decode(&mut Decoder::new(body, limits)?, ApiVersion::new(version))
 }
 
 fn begin() -> BytesMut {

@@ -49,9 +49,7 @@ impl ProduceRequest {
             has_topic_ids: version >= 13,
             elements_left: PRODUCE_ELEMENTS_MAX,
         };
-        let request = reader.request()?;
-        reader.decoder.finish()?;
-        Ok(request)
+        reader.request()
     }
 
     /// Length, header and body in one frame.
@@ -232,7 +230,6 @@ mod tests {
             at in any::<prop::sample::Index>(),
             with in any::<u8>(),
         ) {
-            use kafka_wire_core::KafkaDecode;
             for version in [3, 9, 13] {
                 let bytes = request.clone().encode(7, None, version).to_bytes();
                 let (_, body) = RequestHead::decode(bytes.slice(4..), Listener::Client, 1 << 20).unwrap();
@@ -240,8 +237,7 @@ mod tests {
                 let at = at.index(body.len());
                 body[at] = with;
                 let body = Bytes::from(body);
-                let limits = limits::decode_limits(body.len());
-                let theirs = kafka_wire::ProduceRequest::decode_from_bytes(body.clone(), ApiVersion::new(version), limits);
+                let theirs = crate::wire::message::decode::<kafka_wire::ProduceRequest>(body.clone(), version);
                 let ours = ProduceRequest::decode(body, version);
                 prop_assert_eq!(ours.is_ok(), theirs.is_ok());
             }

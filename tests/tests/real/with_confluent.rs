@@ -22,3 +22,8 @@ fn three_share_a_topic_by_the_consumer_protocol() {
 fn transactions_are_read_whole_or_not_at_all() {
     assert_eq!(said_with_three(program("transactions.py"), &[]), "transacted\n");
 }
+
+#[test]
+fn all_topics_are_listed() {
+    assert_eq!(said_with_three(program("topics.py"), &[]), "2\n");
+}

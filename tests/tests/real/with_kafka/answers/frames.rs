@@ -115,16 +115,19 @@ fn bytes_that_are_no_request_cost_the_connection() {
     });
 }
 
-/// Kafka passes over what follows a request in its frame, and puts a sign in place of what is no UTF-8.
+#[test]
+fn what_follows_a_request_in_its_frame_is_passed_over() {
+    let longer = request(3, 8, 1, &[0, 0, 0, 0, 0, 0, 0, 1, 2, 3]);
+    let mut both = Both::connect();
+    assert_eq!([&mut both.kafka, &mut both.ours].map(|side| side.ask_bytes(&longer).is_some()), [true, true]);
+}
+
+/// Kafka puts a sign in place of what is no UTF-8.
 #[test]
 fn what_only_kafka_reads() {
-    let longer = request(3, 8, 1, &[0, 0, 0, 0, 0, 0, 0, 1, 2, 3]);
     let not_text = request(3, 8, 1, &[0, 0, 0, 1, 0, 2, 0xc3, 0x28, 0, 0, 0]);
     let mut both = Both::connect();
-    for frame in [longer, not_text] {
-        let is_answered = [&mut both.kafka, &mut both.ours].map(|side| side.ask_bytes(&frame).is_some());
-        assert_eq!(is_answered, [true, false]);
-    }
+    assert_eq!([&mut both.kafka, &mut both.ours].map(|side| side.ask_bytes(&not_text).is_some()), [true, false]);
 }
 
 #[test]
