@@ -28,20 +28,23 @@ pub(super) fn compress(bytes: &[u8]) -> Vec<u8> {
 }
 
 pub(super) fn decompress(mut bytes: &[u8], bytes_max: usize) -> Result<Vec<u8>, BatchError> {
-    let mut all = Vec::new();
+    // P3: both are made once, since a megabyte can be fifty thousand members.
+    let mut state = Box::<DecompressorOxide>::default();
+    let mut all = vec![0; bytes.len().saturating_mul(2).min(bytes_max)];
+    let mut start = 0;
     loop {
-        let start = all.len();
         let deflated = after_head(bytes).ok_or(BatchError::Compressed)?;
-        let rest = inflate_member(deflated, &mut all, bytes_max)?;
+        let (end, rest) = inflate_member(&mut state, deflated, (&mut all, start), bytes_max)?;
         let (sums, rest) = rest.split_first_chunk::<8>().ok_or(BatchError::Compressed)?;
-        let member = &all[start..];
+        let member = &all[start..end];
         if sums[..4] != crc32(member).to_le_bytes() || sums[4..] != (member.len() as u32).to_le_bytes() {
             return Err(BatchError::Compressed);
         }
         if rest.is_empty() {
+            all.truncate(end);
             return Ok(all);
         }
-        bytes = rest;
+        (bytes, start) = (rest, end);
     }
 }
 
@@ -65,21 +68,21 @@ fn after_head(bytes: &[u8]) -> Option<&[u8]> {
     if flags & HEAD_CRC_FLAG != 0 { rest.get(2..) } else { Some(rest) }
 }
 
-/// Adds what a member holds to `all` and gives what follows it.
-fn inflate_member<'a>(mut bytes: &'a [u8], all: &mut Vec<u8>, bytes_max: usize) -> Result<&'a [u8], BatchError> {
-    let mut state = Box::<DecompressorOxide>::default();
-    let start = all.len();
+/// Writes what a member holds to `all` from `start` on. Gives where that ends, and what follows the member.
+fn inflate_member<'a>(
+    state: &mut DecompressorOxide,
+    mut bytes: &'a [u8],
+    (all, start): (&mut Vec<u8>, usize),
+    bytes_max: usize,
+) -> Result<(usize, &'a [u8]), BatchError> {
+    state.init();
     let mut end = start;
-    all.resize((start + bytes.len().saturating_mul(2)).min(bytes_max), 0);
     loop {
         let (status, read, written) =
-            inflate(&mut state, bytes, &mut all[start..], end - start, TINFL_FLAG_USING_NON_WRAPPING_OUTPUT_BUF);
+            inflate(state, bytes, &mut all[start..], end - start, TINFL_FLAG_USING_NON_WRAPPING_OUTPUT_BUF);
         (bytes, end) = (&bytes[read..], end + written);
         match status {
-            TINFLStatus::Done => {
-                all.truncate(end);
-                return Ok(bytes);
-            }
+            TINFLStatus::Done => return Ok((end, bytes)),
             TINFLStatus::HasMoreOutput if all.len() >= bytes_max => return Err(BatchError::TooLarge),
             TINFLStatus::HasMoreOutput => all.resize((all.len() * 2).max(1 << 10).min(bytes_max), 0),
             _ => return Err(BatchError::Compressed),
