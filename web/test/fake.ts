@@ -52,7 +52,7 @@ const CONFIGS: [string, string, string][] = [
 ];
 
 export class FakeCluster implements RunningCluster {
-  readonly clusterId = 'AAAAAAAAAAAAAAAAAAAAAA';
+  clusterId = 'AAAAAAAAAAAAAAAAAAAAAA';
   readonly storage = 'indexeddb';
   readonly brokers = FAKE_BROKERS;
   readonly workers = 'one';

@@ -169,23 +169,27 @@ export class Session extends Changing {
     }
   }
 
-  /** Replaces the cluster by the file's. What is no whole export leaves the cluster as it was. */
+  /** Replaces the cluster by the file's. Where that fails, the cluster is as it was. */
   async import(file: Blob): Promise<void> {
     if (this.job) return;
     // The engine would refuse it too, but only after what is in memory has ended.
     if (this.options.storage === 'memory') return this.notices.failed({ code: 'no-storage' });
     this.#work({ kind: 'import', done: 0, total: file.size });
-    const name = this.cluster?.name;
-    try {
+    const { name = this.options.name, clusterId } = this.cluster ?? {};
+    const options = { ...this.options, ...(name ? { name } : {}) };
+    const replaceBy = async (by: Blob) => {
       await this.#end();
-      await this.#begin(onRecovery =>
-        this.door.import(file, { ...this.options, ...(name ? { name } : {}), replace: true, onRecovery }),
-      );
-      if (this.life.at === 'running') this.notices.say('notice.imported');
-      else if (this.life.at === 'failed') {
-        this.notices.failed(this.life.failure);
-        await this.start();
-      }
+      await this.#begin(onRecovery => this.door.import(by, { ...options, replace: true, onRecovery }));
+    };
+    try {
+      // That a file has no room, or holds logs that do not open, shows only once the cluster has made way for it.
+      const before = this.live.topics.length > 0 ? await this.cluster?.export().catch(() => undefined) : undefined;
+      await replaceBy(file);
+      if (this.life.at === 'running') return this.notices.say('notice.imported');
+      if (this.life.at !== 'failed') return;
+      this.notices.failed(this.life.failure);
+      await this.#begin(onRecovery => this.door.start({ ...options, open: 'exclusive', onRecovery }));
+      if (before && this.cluster?.clusterId !== clusterId) await replaceBy(before);
     } finally {
       this.#work(undefined);
     }

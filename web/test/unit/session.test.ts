@@ -110,6 +110,22 @@ test('a file that is refused leaves the cluster as it was', async () => {
   expect(session.job).toBeUndefined();
 });
 
+test('a file that fails after the cluster has made way for it leaves the cluster as it was, too', async () => {
+  const { session, door } = await started();
+  await session.cluster!.createTopic({ name: 'kept' });
+  await session.live.lookAtTopics();
+  const imported: string[] = [];
+  const start = door.start.bind(door);
+  door.start = async options => Object.assign(await start(options), { clusterId: 'a new one' });
+  door.import = async (file, options) => {
+    if (imported.push(await file.text()) === 1) throw new FakeError('KAFKA_STORAGE_ERROR');
+    return start(options);
+  };
+  await session.import(new Blob(['too large']));
+  expect([imported, session.cluster?.clusterId]).toEqual([['too large', 'tar'], 'AAAAAAAAAAAAAAAAAAAAAA']);
+  expect(session.notices.shown).toMatchObject([{ kind: 'failed', failure: { code: 'KAFKA_STORAGE_ERROR' } }]);
+});
+
 test('the selected topic is one that exists', async () => {
   const { session } = await started();
   const cluster = session.cluster!;
