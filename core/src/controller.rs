@@ -20,6 +20,7 @@ mod features;
 mod heartbeats;
 pub mod image;
 mod isr_change;
+mod names;
 mod partition_edit;
 mod partitions;
 mod placement;

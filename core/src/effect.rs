@@ -180,7 +180,7 @@ pub enum WriteOp {
     Rename { from: FileName, to: FileName },
     /// Nothing if it is missing.
     Remove { file: FileName },
-    /// Replaces a small document, all or nothing.
+    /// Replaces a small document or file, all or nothing. It can be appended to afterwards.
     Put { file: FileName, bytes: Bytes },
 }
 

@@ -4,6 +4,8 @@
 
 use std::fmt;
 
+use crate::effect::StorageErrorKind;
+
 macro_rules! error_codes {
     ($($(#[$doc:meta])* $name:ident = $code:literal, $wire:literal $(, $retry:ident)?;)*) => {
         /// Kafka's error code, as it travels on the wire (`org.apache.kafka.common.protocol.Errors`).
@@ -144,6 +146,15 @@ impl fmt::Display for ErrorCode {
 pub struct Fatal {
     pub file: String,
     pub why: String,
+    /// `Broken` where it is what the file holds, and else what storage has refused with.
+    pub kind: StorageErrorKind,
+}
+
+impl Fatal {
+    /// What the file holds is nothing to go on with.
+    pub fn new(file: &str, why: impl Into<String>) -> Self {
+        Self { file: file.to_owned(), why: why.into(), kind: StorageErrorKind::Broken }
+    }
 }
 
 impl fmt::Display for Fatal {

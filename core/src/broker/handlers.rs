@@ -147,14 +147,14 @@ fn dispatch(
         Api::CreateAcls => create_acls::answer(turn, ask, &decode(ask, body)?),
         Api::DeleteAcls => delete_acls::answer(turn, ask, &decode(ask, body)?),
         Api::DescribeUserScramCredentials => describe_user_scram_credentials::answer(turn, ask, &decode(ask, body)?),
+        Api::ElectLeaders => topics.on_elect_leaders(turn, ask, &decode(ask, body)?),
+        Api::AlterPartitionReassignments => topics.on_alter_partition_reassignments(turn, ask, &decode(ask, body)?),
         // There is nowhere to go.
         Api::ListPartitionReassignments => ask.reply(&list_partition_reassignments::response(Vec::new())),
         // Who is on its own has no metadata quorum that could be asked.
         Api::DescribeQuorum
         | Api::UpdateFeatures
         | Api::UnregisterBroker
-        | Api::ElectLeaders
-        | Api::AlterPartitionReassignments
         | Api::AlterClientQuotas
         | Api::AddRaftVoter
         | Api::RemoveRaftVoter => {

@@ -1,7 +1,7 @@
 //! Configs of a topic that are checked, kept and told, and change nothing (decision 18).
 //!
 //! No client can tell whether a Kafka goes by them: they tune how it writes its files, or belong to something that is off there
-//! by default. A value that would turn such a thing on is refused. They are told only where they are set.
+//! by default. A value that would turn such a thing on is refused.
 
 use super::{configs, value::within};
 

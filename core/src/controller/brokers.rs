@@ -145,6 +145,7 @@ impl Draft<'_> {
     /// Differs from Kafka (`BrokerUncleanShutdownHandler`), to which all is lost that a broker held when it
     /// crashed. Of a topic that flushes every record nothing is that counted, as long as the directory is the same: with
     /// Kafka's rule, brokers that all lose power at once leave nobody eligible, and whoever led last is elected uncleanly.
+    /// What counts is the config of now: whoever turns flushing on while a broker lies crashed vouches for that broker's log.
     fn clean_up_after(&mut self, id: BrokerId, unclean: Option<&Vec<DirectoryId>>) {
         let Some(directories) = unclean.filter(|_| self.is_elr_enabled()) else {
             return self.take_from_partitions(id, |_, _| false);
@@ -152,7 +153,7 @@ impl Draft<'_> {
         self.take_from_partitions(id, |draft, partition| {
             let is_there = draft.image.partition(partition).and_then(|partition| partition.directory(id));
             let is_flushed =
-                draft.image.topic(partition.topic).is_some_and(|topic| draft.rules.is_flushed(&draft.image, topic));
+                draft.image.topic(partition.topic).is_some_and(|topic| draft.rules.is_flushed(&draft.image, topic, id));
             !is_flushed || !is_there.is_some_and(|directory| directories.contains(&directory))
         });
     }

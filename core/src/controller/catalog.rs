@@ -6,11 +6,13 @@
 mod configs;
 pub mod document;
 mod follow;
+mod moves;
 mod partitions;
 mod topics;
 
 use std::sync::Arc;
 
+use super::names::TopicNames;
 use crate::{
     config::{BrokerConfig, TopicConfig},
     effect::Address,
@@ -105,7 +107,7 @@ pub struct Catalog {
     broker_overrides: SortedMap<String, String>,
     topics: SortedMap<TopicId, Topic>,
     /// Exactly the names of `topics`.
-    names: SortedMap<String, TopicId>,
+    names: TopicNames,
     /// The next id that no block holds.
     next_producer_id_block: ProducerId,
     /// What is left of the block in hand. A new life starts a new block.
@@ -131,7 +133,7 @@ impl Catalog {
             config,
             broker_overrides: SortedMap::new(),
             topics: SortedMap::new(),
-            names: SortedMap::new(),
+            names: TopicNames::default(),
             next_producer_id_block: 0,
             producer_ids: 0..0,
             producer_ids_version: 0,
@@ -152,12 +154,12 @@ impl Catalog {
     }
 
     pub fn topic_named(&self, name: &str) -> Option<&Topic> {
-        self.topics.get(self.names.get(name)?)
+        self.topics.get(&self.names.get(name)?)
     }
 
     /// By rising name, as Kafka's tools list them.
     pub fn topics(&self) -> impl Iterator<Item = &Topic> {
-        self.names.values().filter_map(|id| self.topics.get(id))
+        self.names.ids().filter_map(|id| self.topics.get(&id))
     }
 
     /// A producer id that was never given before, and the version of the catalog that must be durable before it is told:
@@ -177,7 +179,7 @@ impl Catalog {
     }
 
     fn insert(&mut self, topic: Topic) {
-        self.names.insert(topic.name.clone(), topic.id);
+        self.names.insert(topic.name.as_str().into(), topic.id);
         self.topics.insert(topic.id, topic);
     }
 

@@ -65,15 +65,16 @@ impl Draft<'_> {
             return Err(Refused::new(ErrorCode::InvalidConfig, why));
         }
         self.check_batch(edits.len() + 1)?;
+        let mut is_min_in_sync_set = false;
         for edit in edits {
             let value = wanted.get(&edit.name);
             // A broker takes a value again though it is the same: what it read beside it may be another (KAFKA-14136).
             if value != current.get(&edit.name) || resource.kind == ResourceKind::Broker {
                 self.set_config(resource, &edit.name, value.map(|value| value.as_str().into()));
+                is_min_in_sync_set |= edit.name == MIN_IN_SYNC;
             }
         }
-        let names_min_in_sync = edits.iter().any(|edit| edit.name == MIN_IN_SYNC);
-        if names_min_in_sync && self.is_elr_enabled() {
+        if is_min_in_sync_set && self.is_elr_enabled() {
             let topic_name = if resource.kind == ResourceKind::Topic { Arc::clone(&resource.name) } else { "".into() };
             self.push(MetadataRecord::ClearElr(ClearElrRecord { topic_name }));
         }

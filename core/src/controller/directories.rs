@@ -9,7 +9,8 @@ use crate::ids::*;
 /// Those of `replicas` whose broker has another disk than they are thought to be on. Thought to be there, they could never lead.
 ///
 /// Differs from Kafka, whose brokers say themselves on which disk a replica is (AssignReplicasToDirs). Here that is noted once
-/// it is in sync, or no replica has its old disk: an empty disk is not to lead as the last known while another has records.
+/// it is in sync, or no replica has its old disk: an empty disk is not to lead as the last known while another has records, unless
+/// somebody asks for an unclean election.
 pub(super) fn moved(
     image: &Image,
     partition: &PartitionRegistration,

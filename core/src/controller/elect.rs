@@ -1,7 +1,8 @@
 //! Who leads: when brokers come and go, when somebody asks, and every now and then.
 
 use super::{
-    Controller, Decision, catalog::Refused, draft::Draft, image::PartitionRegistration, partition_edit::Election,
+    Controller, Decision, catalog::Refused, directories::moved, draft::Draft, image::PartitionRegistration,
+    partition_edit::Election,
 };
 use crate::{
     error::ErrorCode,
@@ -26,7 +27,7 @@ impl ElectionKind {
 pub type Elected = Vec<(String, Vec<(PartitionIndex, Result<(), Refused>)>)>;
 
 /// Elections of one look around (`QuorumController.MAX_ELECTIONS_PER_IMBALANCE`).
-const ELECTIONS_MAX: usize = 1_000;
+pub(super) const ELECTIONS_MAX: usize = 1_000;
 
 impl<A> Controller<A> {
     /// ElectLeaders. Without topics: all partitions, and those that need no election are left out.
@@ -123,19 +124,14 @@ impl Draft<'_> {
     }
 
     fn elect_leader(&mut self, topic: &str, index: PartitionIndex, kind: ElectionKind) -> Result<(), Refused> {
-        let unknown = |what: String| Refused::new(ErrorCode::UnknownTopicOrPartition, what);
-        // P3: it is quoted for each partition.
-        let no_topic = || unknown(format!("No such topic as {}", cut(topic, TOPIC_NAME_BYTES_MAX)));
-        let found = self.image.topic_named(topic).ok_or_else(no_topic)?;
-        let partition = found.partitions().get(&index);
-        let partition = partition.ok_or_else(|| unknown(format!("No such partition as {topic}-{index}")))?;
+        let found = self.image.topic_named(topic).ok_or_else(|| unknown(topic, None))?;
+        let partition = found.partitions().get(&index).ok_or_else(|| unknown(topic, Some(index)))?;
         let is_needless = match kind {
             ElectionKind::Preferred => partition.has_preferred_leader(),
             ElectionKind::Unclean => partition.leader.is_some(),
         };
         if is_needless {
-            let why = "Leader election not needed for topic partition.";
-            return Err(Refused::new(ErrorCode::ElectionNotNeeded, why));
+            return Err(not_needed());
         }
         let id = TopicPartition { topic: found.id(), partition: index };
         self.check_batch(1)?;
@@ -150,6 +146,30 @@ impl Draft<'_> {
         };
         let Some(mut edit) = self.edit(id) else { return Err(none) };
         edit.election = if kind == ElectionKind::Unclean { Election::Unclean } else { Election::Preferred };
+        if self.carry_out(edit.clone()) {
+            return Ok(());
+        }
+        // Whoever asks for that gives up waiting for the disks that have records.
+        let is_unclean = kind == ElectionKind::Unclean;
+        let new_disk = moved(&self.image, edit.current(), &edit.replicas)
+            .into_iter()
+            .find(|(replica, _)| is_unclean && self.image.broker(*replica).is_some_and(|broker| broker.is_active()));
+        let Some((replica, directory)) = new_disk else { return Err(none) };
+        edit.place(replica, directory);
         if self.carry_out(edit) { Ok(()) } else { Err(none) }
     }
+}
+
+/// `partition`: the topic is there, and this is not.
+pub(super) fn unknown(topic: &str, partition: Option<PartitionIndex>) -> Refused {
+    let why = match partition {
+        Some(index) => format!("No such partition as {topic}-{index}"),
+        // P3: it is quoted for each partition.
+        None => format!("No such topic as {}", cut(topic, TOPIC_NAME_BYTES_MAX)),
+    };
+    Refused::new(ErrorCode::UnknownTopicOrPartition, why)
+}
+
+pub(super) fn not_needed() -> Refused {
+    Refused::new(ErrorCode::ElectionNotNeeded, "Leader election not needed for topic partition.")
 }

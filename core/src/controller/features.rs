@@ -116,8 +116,10 @@ impl Draft<'_> {
         }
         let (name, feature_level) = (update.name.as_str().into(), update.level);
         self.push(MetadataRecord::FeatureLevel(FeatureLevelRecord { name, feature_level }));
-        if update.name == ELIGIBLE_LEADER_REPLICAS && current == 0 && update.level > 0 {
-            self.fix_min_in_sync();
+        match (current, update.level) {
+            (0, 1..) if update.name == ELIGIBLE_LEADER_REPLICAS => self.fix_min_in_sync(),
+            (1.., 0) if update.name == ELIGIBLE_LEADER_REPLICAS => self.forget_eligible(),
+            _ => {}
         }
         Ok(())
     }

@@ -198,7 +198,7 @@ impl PartitionEdit {
     /// Whether it is active and its directory online.
     fn is_there(&self, terms: &Terms<'_>, replica: BrokerId) -> bool {
         let broker = terms.image.broker(replica).filter(|broker| broker.is_active());
-        let directory = self.current.directory(replica).unwrap_or_default();
+        let directory = self.directories.get(&replica).copied().unwrap_or_default();
         let is_leaving = self.without == Some(replica) || self.lost == Some(replica);
         !is_leaving && broker.is_some_and(|broker| broker.has_online(directory))
     }
@@ -207,6 +207,8 @@ impl PartitionEdit {
     fn last_known_leader(&self, terms: &Terms<'_>) -> Option<BrokerId> {
         let nobody = self.in_sync.is_empty() && self.eligible.is_empty();
         match self.current.last_known_eligible[..] {
+            // A reassignment that was taken back may have taken it away.
+            [last] if !self.replicas.contains(&last) => None,
             [last] if terms.is_elr_enabled && nobody && self.is_there(terms, last) => Some(last),
             _ => None,
         }
@@ -260,6 +262,28 @@ pub(super) fn default_directory(image: &Image, replica: BrokerId) -> DirectoryId
 impl Draft<'_> {
     pub fn is_elr_enabled(&self) -> bool {
         self.image.feature_level(super::features::ELIGIBLE_LEADER_REPLICAS) > 0
+    }
+
+    /// Eligible replicas are no longer kept. Where nobody is in sync, one of them is the last one that stays so.
+    ///
+    /// Differs from Kafka, which leaves eligible replicas so once they are turned off, and may elect one that has fallen behind since.
+    pub fn forget_eligible(&mut self) {
+        for id in self.partitions_where(|(_, one)| !one.eligible.is_empty() || !one.last_known_eligible.is_empty()) {
+            let Some(partition) = self.image.partition(id) else { continue };
+            let (eligible, led_last) = (&partition.eligible, &partition.last_known_eligible);
+            let may_stay = |last: &&BrokerId| {
+                partition.replicas.contains(last) && (eligible.is_empty() || eligible.contains(last))
+            };
+            let stays = led_last.iter().find(may_stay).or(eligible.first());
+            self.push(MetadataRecord::PartitionChange(PartitionChangeRecord {
+                partition_id: id.partition,
+                topic_id: id.topic,
+                isr: stays.filter(|_| partition.in_sync.is_empty()).map(|stays| vec![*stays]),
+                eligible_leader_replicas: Some(Vec::new()),
+                last_known_elr: Some(Vec::new()),
+                ..PartitionChangeRecord::default()
+            }));
+        }
     }
 
     /// A partition as it is, to be changed. Elects uncleanly where its topic may.

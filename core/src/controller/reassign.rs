@@ -78,14 +78,9 @@ pub fn ongoing_reassignments(
 
 impl Draft<'_> {
     fn reassign(&mut self, asked: &Reassignment, may_change_factor: bool) -> Result<(), Refused> {
-        let unknown = |why: String| Refused::new(ErrorCode::UnknownTopicOrPartition, why);
-        let topic = self.image.topic_named(&asked.topic);
-        // P3: it is quoted for each partition.
-        let quoted = cut(&asked.topic, TOPIC_NAME_BYTES_MAX);
-        let topic = topic.ok_or_else(|| unknown(format!("Unable to find a topic named {quoted}.")))?;
+        let topic = self.image.topic_named(&asked.topic).ok_or_else(|| unknown(asked, false))?;
         let id = TopicPartition { topic: topic.id(), partition: asked.partition };
-        let no_partition = || unknown(format!("Unable to find partition {}:{}.", asked.topic, asked.partition));
-        let edit = self.edit(id).ok_or_else(no_partition)?;
+        let edit = self.edit(id).ok_or_else(|| unknown(asked, true))?;
         let edit = match &asked.replicas {
             None => reverted(edit, asked)?,
             Some(replicas) => {
@@ -103,6 +98,15 @@ impl Draft<'_> {
         self.carry_out(edit);
         Ok(())
     }
+}
+
+pub(super) fn unknown(asked: &Reassignment, is_topic_there: bool) -> Refused {
+    let why = match is_topic_there {
+        true => format!("Unable to find partition {}:{}.", asked.topic, asked.partition),
+        // P3: it is quoted for each partition.
+        false => format!("Unable to find a topic named {}.", cut(&asked.topic, TOPIC_NAME_BYTES_MAX)),
+    };
+    Refused::new(ErrorCode::UnknownTopicOrPartition, why)
 }
 
 /// The replicas without those that a reassignment brings.

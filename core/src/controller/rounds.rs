@@ -1,6 +1,6 @@
 //! What the controller does of itself, by the clock.
 
-use super::{Controller, Decision, rules::is_due};
+use super::{Controller, Decision, elect::ELECTIONS_MAX, rules::is_due};
 use crate::{
     record::internal::metadata::MetadataRecord,
     time::{Instant, sooner},
@@ -32,12 +32,10 @@ impl<A> Controller<A> {
         }
         let options = &self.rules.options;
         if options.balance_interval.is_some_and(|interval| is_due(self.rounds.balance, interval, now)) {
-            self.rounds.balance = now;
-            return Some(self.balance());
+            return Some(end_round(self.balance(), &mut self.rounds.balance, now));
         }
         if is_due(self.rounds.unclean, options.unclean_interval, now) {
-            self.rounds.unclean = now;
-            return Some(self.elect_uncleanly());
+            return Some(end_round(self.elect_uncleanly(), &mut self.rounds.unclean, now));
         }
         if is_due(self.rounds.no_op, options.no_op_interval, now) {
             self.rounds.no_op = now;
@@ -57,4 +55,12 @@ impl<A> Controller<A> {
         let stale = self.heartbeats.next_deadline(self.end());
         sooner(sooner(stale, balance), sooner(unclean, no_op))
     }
+}
+
+/// A round that has elected as many as one may goes on at once.
+fn end_round(elections: Decision<()>, done: &mut Instant, now: Instant) -> Decision<()> {
+    if elections.records.len() < ELECTIONS_MAX {
+        *done = now;
+    }
+    elections
 }

@@ -85,11 +85,12 @@ impl Rules {
         }
     }
 
-    /// Whether a record of the topic counts only once it is flushed (`flush.messages=1`).
-    pub fn is_flushed(&self, image: &Image, topic: &TopicRegistration) -> bool {
+    /// Whether a record of the topic counts on that broker only once it is flushed (`flush.messages=1`). All brokers of a host are
+    /// started with the same configs.
+    pub fn is_flushed(&self, image: &Image, topic: &TopicRegistration, on: BrokerId) -> bool {
         match self.own_value(image, topic, FLUSH) {
             Some(value) => value.trim() == "1",
-            None => self.broker_config(image).flush_messages == 1,
+            None => image.broker_config(on, &self.options.config).flush_messages == 1,
         }
     }
 

@@ -121,6 +121,15 @@ impl Cluster {
         assert!(self.heartbeat(&heartbeat).is_fenced);
     }
 
+    /// A broker that is fenced comes back with an empty disk.
+    fn renew_disk(&mut self, id: i32) {
+        self.wait(10_000);
+        let (incarnation, directories) = (IncarnationId(uuid(20 + id)), vec![DirectoryId(uuid(20 + id))]);
+        self.register(&BrokerRegistrationRequest { incarnation, directories, ..broker(id) })
+            .expect("its session is over");
+        self.unfence(id);
+    }
+
     fn create(&mut self, new: &[NewTopic]) -> (Vec<MetadataRecord>, Vec<Result<CreatedTopic, Refused>>) {
         let decision = self.controller.create_topics(&mut self.rng, new, false);
         self.carry_out(decision)

@@ -20,9 +20,6 @@ use crate::{
     sorted::{SortedMap, SortedSet},
 };
 
-/// The log of the metadata quorum, which is no topic.
-const METADATA_LOG: &str = "__cluster_metadata";
-
 /// A topic as it was created, or would be.
 #[derive(Clone, Debug, PartialEq)]
 pub struct CreatedTopic {
@@ -67,7 +64,7 @@ impl Draft<'_> {
         check_topic_name(&new.name)?;
         // Before its partitions are placed, which takes long.
         self.check_batch(1)?;
-        check_name_is_free(self.image.topics(), &new.name)?;
+        self.image.topics().check_name_is_free(&new.name)?;
         let config = checked_topic_config(self.rules.topic_default(&self.image), &new.overrides)?;
         let partitions = self.planned(rng, new)?;
         self.check_room(1, partitions.len() as i32)?;
@@ -192,25 +189,6 @@ pub(super) fn none_active(index: PartitionIndex) -> Refused {
 }
 
 /// `.` and `_` make the same name of a metric, so Kafka lets only one of two such names be.
-fn check_name_is_free(topics: &Topics, name: &str) -> Result<(), Refused> {
-    if name == METADATA_LOG {
-        let why = format!("Creation of internal topic {name} is prohibited.");
-        return Err(Refused::new(ErrorCode::InvalidRequest, why));
-    }
-    if topics.named(name).is_some() {
-        return Err(Refused::new(ErrorCode::TopicAlreadyExists, format!("Topic '{name}' already exists.")));
-    }
-    let of_metric = |name: &str| name.replace('.', "_");
-    let collides = |other: &&Arc<str>| other.len() == name.len() && of_metric(other) == of_metric(name);
-    match name.contains(['.', '_']).then(|| topics.names().find(collides)).flatten() {
-        None => Ok(()),
-        Some(other) => Err(Refused::new(
-            ErrorCode::InvalidTopicException,
-            format!("Topic '{name}' collides with existing topic: {other}"),
-        )),
-    }
-}
-
 /// Random, never one that is used or that Kafka keeps for itself (its text never begins with a dash, as in `Uuid`).
 fn unused_id(rng: &mut Rng, topics: &Topics) -> TopicId {
     loop {

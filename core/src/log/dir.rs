@@ -24,8 +24,8 @@ use std::{collections::VecDeque, sync::Arc};
 use bytes::Bytes;
 
 pub(in crate::log) use self::cuts::Cut;
-pub use self::options::DirOptions;
 use self::{gathered::Gathered, memory::HotBudget, noted::NotedOffsets, room::Room};
+pub use self::{options::DirOptions, room::ballast};
 use super::layout::{self, LogFile};
 use crate::{
     effect::*,
@@ -441,6 +441,11 @@ impl LogDir {
             self.enqueue([WriteOp::Put { file: layout::CATALOG.into(), bytes }], mark, true);
         }
         if std::mem::take(&mut self.has_removed_logs) {
+            self.barrier();
+        }
+        if self.is_log_starts_dirty && !cuts.is_empty() {
+            // A log that begins anew may begin earlier than it did. No recovery point may still promise what lies between.
+            self.queue_recovery_points();
             self.barrier();
         }
         self.queue_log_starts();

@@ -235,7 +235,7 @@ impl Recovery {
             }
             _ => return self.working(),
         };
-        self.enter_failed(Fatal { file, why: why.detail })
+        self.enter_failed(Fatal { file, why: why.detail, kind: why.kind })
     }
 
     /// Goes on once the broker knows which logs there should be. Directories of others are removed.
@@ -286,7 +286,8 @@ impl Recovery {
         for (index, log) in logs.into_iter().enumerate() {
             let dir = layout::partition_dir(&log.topic, log.id.partition);
             let offset = |of: &SortedMap<Arc<str>, Offset>| of.get(&dir).copied().unwrap_or(0).max(0);
-            let noted = Noted { start: offset(&starts), point: offset(&points), epoch_max };
+            let start = self.documents.contains_key(layout::LOG_STARTS).then(|| offset(&starts));
+            let noted = Noted { start, point: offset(&points), epoch_max };
             let found = files.remove(&dir).unwrap_or_default();
             let log = LogRecovery::new(log.id, dir, found, noted, (&self.options, turn.now.wall));
             waiting.push_back((index as u32, log));
@@ -295,7 +296,7 @@ impl Recovery {
             && let Some((dir, _)) = files.iter().find(|(_, found)| has_records(found))
         {
             let why = "holds records, but the catalog of topics is missing".to_owned();
-            return Err(Fatal { file: dir.to_string(), why });
+            return Err(Fatal::new(&dir, why));
         }
         let paths = |(dir, found): (Arc<str>, SortedMap<LogFile, u64>)| {
             found.into_keys().map(move |file| layout::path(&dir, file)).collect::<Vec<_>>()
@@ -349,7 +350,7 @@ impl Recovery {
         let ids: SortedSet<TopicPartition> = recovered.iter().map(|log| log.parts.id).collect();
         if self.member.is_some() && ids.len() < recovered.len() {
             let why = "two directories are of the same partition".to_owned();
-            return self.enter_failed(Fatal { file: layout::PARTITION_METADATA.to_owned(), why });
+            return self.enter_failed(Fatal::new(layout::PARTITION_METADATA, why));
         }
         let before = match self.epoch_before() {
             Ok(before) => before.unwrap_or(-1),
@@ -374,7 +375,7 @@ impl Recovery {
         write.push(WriteOp::Put { file: layout::BROKER_EPOCH.into(), bytes });
         write.extend(self.properties_to_write());
         if !self.has_kept_room {
-            let bytes = Bytes::from(vec![0; self.options.kept_room as usize]);
+            let bytes = super::dir::ballast(self.options.kept_room.into());
             write.push(WriteOp::Put { file: layout::KEPT_ROOM.into(), bytes });
         }
         let stages = [Vec::new(), marker, cut, write].into_iter().enumerate();
@@ -481,7 +482,7 @@ fn remove(file: &str) -> WriteOp {
 }
 
 fn damaged(file: &str) -> Fatal {
-    Fatal { file: file.to_owned(), why: "is damaged".to_owned() }
+    Fatal::new(file, "is damaged")
 }
 
 fn bytes_of(op: &WriteOp) -> u64 {

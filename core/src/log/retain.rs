@@ -82,6 +82,8 @@ impl Log {
         if is_all {
             // Everything goes. The next offset must not be forgotten with it: an empty segment begins there.
             self.roll(turn, dir);
+            // The start may be there already.
+            self.drop_below_start(turn, dir);
         }
         self.raise_start(turn, dir, start);
     }

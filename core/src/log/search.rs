@@ -7,6 +7,7 @@ use super::{
     read::{ColdRange, TimestampSearch, cold_batches},
 };
 use crate::{
+    error::ErrorCode,
     ids::Offset,
     record::{Batch, BatchHeader, DECOMPRESSED_BYTES_MAX, TimestampType},
     time::Timestamp,
@@ -21,21 +22,27 @@ impl Log {
         self.search_from(self.log_start_offset(), at_or_after)
     }
 
-    /// Goes on after a load. A damaged batch ends the search: `NotFound`.
-    pub fn search_timestamp_in(&self, at_or_after: Timestamp, range: &ColdRange, bytes: Bytes) -> TimestampSearch {
+    /// Goes on after a load.
+    ///
+    /// # Errors
+    /// `CorruptMessage` at a damaged batch. Told that there is no such record, a reader would go to the log's end.
+    pub fn search_timestamp_in(
+        &self,
+        at_or_after: Timestamp,
+        range: &ColdRange,
+        bytes: Bytes,
+    ) -> Result<TimestampSearch, ErrorCode> {
         let mut next = range.from;
         for batch in cold_batches(range, bytes) {
-            let Ok((header, batch)) = batch else { return TimestampSearch::NotFound };
-            if !batch.crc_is_right() {
-                return TimestampSearch::NotFound;
-            }
+            let whole = batch.ok().filter(|(_, batch)| batch.crc_is_right());
+            let (header, batch) = whole.ok_or(ErrorCode::CorruptMessage)?;
             if let Some(found) = self.find_in(at_or_after, &header, || Some(batch)) {
-                return found;
+                return Ok(found);
             }
             next = header.last_offset() + 1;
         }
         // Nothing whole was loaded: the file ended early or is gone, and asking again would go round for ever.
-        if next == range.from { TimestampSearch::NotFound } else { self.search_from(next, at_or_after) }
+        if next == range.from { Err(ErrorCode::CorruptMessage) } else { Ok(self.search_from(next, at_or_after)) }
     }
 
     /// The first record that has the log's largest timestamp.
@@ -55,8 +62,8 @@ impl Log {
     }
 
     fn search_from(&self, from: Offset, at_or_after: Timestamp) -> TimestampSearch {
-        let mut segments = self.segments_from(from);
-        let Some(segment) = segments.find(|segment| segment.max_timestamp().0 >= at_or_after) else {
+        let found = self.segments_from(from).find(|segment| segment.max_timestamp().0 >= at_or_after);
+        let Some(segment) = found.filter(|_| from < self.log_end_offset()) else {
             return TimestampSearch::NotFound;
         };
         let from = from.max(segment.offset_before_time(at_or_after));

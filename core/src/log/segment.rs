@@ -143,7 +143,7 @@ impl Segment {
     }
 
     /// Appends to the transaction index what came after its first `from` entries.
-    pub fn write_aborted(&self, from: u32, ops: &mut Vec<WriteOp>) {
+    fn write_aborted(&self, from: u32, ops: &mut Vec<WriteOp>) {
         let bytes = self.aborted.encode_from(from);
         if !bytes.is_empty() {
             let at = u64::from(from) * AbortedTransactions::ENTRY_BYTES;

@@ -2,6 +2,8 @@
 
 pub(crate) mod check;
 pub(crate) mod disk;
+mod follower;
+mod mending;
 mod reading;
 mod truncate;
 pub(crate) mod world;

@@ -211,7 +211,7 @@ impl Cluster {
     /// Why this node must not go on.
     pub fn fatal(&self) -> Option<Fatal> {
         let why = self.fatal.clone()?;
-        Some(Fatal { file: METADATA_TOPIC.to_owned(), why })
+        Some(Fatal::new(METADATA_TOPIC, why))
     }
 
     /// Somebody else is to lead the quorum.

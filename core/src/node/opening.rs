@@ -129,7 +129,7 @@ impl Opening {
         if self.cluster.is_some() {
             if document.is_some() {
                 let why = "this log dir was made by a broker on its own, which is no member of a cluster".to_owned();
-                return Some(enter_failed(turn, Fatal { file: CATALOG_DOCUMENT.to_owned(), why }));
+                return Some(enter_failed(turn, Fatal::new(CATALOG_DOCUMENT, why)));
             }
             let step = self.recovery.open_member(turn, &self.identity);
             return self.on_step(turn, step);

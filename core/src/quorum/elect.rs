@@ -121,6 +121,7 @@ impl Quorum {
             Role::Leader(leader) => leader.progress.get(id).map(|progress| progress.end),
             _ => None,
         };
+        // Those who have most come first. Not by `sort`, each use of which adds kilobytes to the page's module (decision 12).
         for id in self.voters.ids().filter(|id| *id != self.me.id) {
             successors.insert(successors.partition_point(|before| end_of(before) >= end_of(&id)), id);
         }

@@ -128,7 +128,12 @@ impl Partition {
             *is_behind = end < fetched.high_watermark;
         }
         self.raise_high_watermark(turn, fetched.high_watermark.min(end));
+        let start_before = self.log.log_start_offset();
         self.log.raise_start(turn, dir, fetched.log_start.min(self.high_watermark()));
+        if start_before < end && self.log.log_start_offset() == end {
+            // Where a new retention came before the high watermark, the last segment would take its room until the next check.
+            self.apply_retention(turn, dir);
+        }
         Ok(())
     }
 

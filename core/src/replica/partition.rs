@@ -433,11 +433,16 @@ impl Partition {
         self.log.log_start_offset() != before
     }
 
-    /// Takes a new config: retention is applied at once, and a topic that no longer flushes shows all it has.
+    /// Takes a new config: another retention is applied at once, and a topic that no longer flushes shows all it has.
     pub fn reconfigure(&mut self, turn: &mut Turn<'_>, dir: &mut LogDir, config: Arc<TopicConfig>) {
+        let retention = |config: &TopicConfig| (config.retention, config.retention_bytes, config.cleanup_policy);
+        let is_retained_as_before = retention(&config) == retention(&self.config);
         self.config = config;
         self.advance(turn);
-        self.apply_retention(turn, dir);
+        // Without room, whoever says the same once more wants another try.
+        if !is_retained_as_before || dir.state() != DirState::Online {
+            self.apply_retention(turn, dir);
+        }
     }
 
     /// The topic was deleted: queues the removal of every file. The catalog without it must be queued in the same turn.

@@ -6,4 +6,5 @@ mod damage;
 mod errors;
 mod following;
 mod model;
+mod retention;
 mod script;

@@ -255,6 +255,11 @@ pub async fn a_put_replaces_the_whole_document(disk: &mut impl Disk) {
         assert_holds(&storage, "dir/document", &content).await;
         assert_eq!(listed(&storage, "dir/").await, [("dir/document".to_owned(), content.len() as u64)]);
     }
+    // Recovery mends an index so, which goes on growing.
+    done(&storage, vec![append("dir/index", 0, "damaged")]).await;
+    done(&storage, vec![put("dir/index", "whole")]).await;
+    done(&storage, vec![append("dir/index", 5, ", and more")]).await;
+    assert_holds(&storage, "dir/index", b"whole, and more").await;
 }
 
 pub async fn a_list_is_sorted_and_has_the_prefix(disk: &mut impl Disk) {

@@ -8,7 +8,6 @@
 //! - 1 whether the number of replicas may change
 //!
 //! Differs from Kafka
-//! - A broker on its own has nowhere to move anything (UNSUPPORTED_VERSION).
 //! - A refusal quotes 249 bytes of a topic's name at most.
 
 use std::sync::Arc;
@@ -19,14 +18,30 @@ use kafka_wire::{
 };
 use kafka_wire_core::StrBytes;
 
-use super::Ask;
+use super::{Ask, Handled};
 use crate::{
-    broker::decide::Due,
+    broker::{Topics, decide::Due},
     controller::{Controller, Decision, Reassignment, Refused},
     error::ErrorCode,
     ids::BrokerId,
     turn::Turn,
 };
+
+impl Topics {
+    /// A broker on its own has nowhere to move anything.
+    pub(in crate::broker) fn on_alter_partition_reassignments(
+        &self,
+        turn: &mut Turn<'_>,
+        ask: Ask,
+        request: &AlterPartitionReassignmentsRequest,
+    ) -> Handled {
+        if request.topics.is_empty() {
+            return ask.reply(&AlterPartitionReassignmentsResponse::default());
+        }
+        let reassigned = reassignments(request).iter().map(|one| self.catalog.check_reassignment(one)).collect();
+        ask.reply(&answer(turn, ask, request, reassigned))
+    }
+}
 
 /// What the controller decides.
 pub(in crate::broker) fn decide(
@@ -39,6 +54,13 @@ pub(in crate::broker) fn decide(
         let response = AlterPartitionReassignmentsResponse::default();
         return Decision::reply(ask.due(&response, &refusal(request, ErrorCode::NotController)));
     }
+    let asked = reassignments(request);
+    let decision = controller.alter_partition_reassignments(&asked, request.allow_replication_factor_change);
+    let failed = refusal(request, ErrorCode::NotController);
+    decision.map(|reassigned| ask.due(&answer(turn, ask, request, reassigned), &failed))
+}
+
+fn reassignments(request: &AlterPartitionReassignmentsRequest) -> Vec<Reassignment> {
     let asked = request.topics.iter().flat_map(|topic| {
         let name: Arc<str> = Arc::from(&*topic.name);
         topic.partitions.iter().map(move |partition| Reassignment {
@@ -47,19 +69,17 @@ pub(in crate::broker) fn decide(
             replicas: partition.replicas.as_ref().map(|ids| ids.iter().copied().map(BrokerId).collect()),
         })
     });
-    let asked: Vec<Reassignment> = asked.collect();
-    let decision = controller.alter_partition_reassignments(&asked, request.allow_replication_factor_change);
-    decision.map(|reassigned| {
-        let mut reassigned = reassigned.into_iter();
-        let response = response(request, || {
-            let refused = reassigned.next().and_then(Result::err);
-            if let Some(refused) = &refused {
-                ask.refuse(turn, refused.error);
-            }
-            refused
-        });
-        ask.due(&response, &refusal(request, ErrorCode::NotController))
-    })
+    asked.collect()
+}
+
+fn answer(
+    turn: &mut Turn<'_>,
+    ask: Ask,
+    request: &AlterPartitionReassignmentsRequest,
+    reassigned: Vec<Result<(), Refused>>,
+) -> AlterPartitionReassignmentsResponse {
+    let mut reassigned = reassigned.into_iter();
+    response(request, || reassigned.next().and_then(Result::err).inspect(|refused| _ = ask.refuse(turn, refused.error)))
 }
 
 /// Every partition is told the same.

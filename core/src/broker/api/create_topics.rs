@@ -131,7 +131,10 @@ fn told_configs(
     let told = names.filter_map(|name| {
         let (value, source) = match asked.configs.iter().rfind(|own| &*own.name == name) {
             Some(own) => (own.value.clone(), ConfigSource::DynamicTopic),
-            None => (Some(StrBytes::from(config.get(name)?)), source(name)),
+            None => {
+                let value = config.get(name).or_else(|| Some(InertConfig::row(name)?.default.to_owned()))?;
+                (Some(StrBytes::from(value)), source(name))
+            }
         };
         let mut told = CreatableTopicConfigs::default();
         (told.name, told.value, told.config_source) = (StrBytes::from(name), value, source as i8);

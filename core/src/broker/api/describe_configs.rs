@@ -9,7 +9,7 @@
 //! - 1 synonyms · 3 types and documentation · 4 flexible
 //!
 //! Differs from Kafka
-//! - Only configs that Ottla honours are there, and of a topic those without effect that are set.
+//! - Only configs that Ottla honours are there, and of a topic those that are kept without effect.
 //! - Groups, client metrics and loggers have no configs: INVALID_REQUEST.
 //! - `log.retention.ms`, `log.roll.ms` and `log.roll.jitter.ms` have defaults; Kafka's are null, and those in hours count.
 //! - `min.insync.replicas` is by default what it is by default: Kafka sets it for the cluster when it learns of eligible
@@ -96,7 +96,7 @@ impl Topics {
                 let rows = TopicConfig::ROWS.iter().filter(|row| is_asked(row.name));
                 let told = rows.map(|row| tell.row(row, topic_layers(catalog, topic, row.name)));
                 let inert = InertConfig::ROWS.iter().filter(|row| is_asked(row.name));
-                Ok(told.chain(inert.filter_map(|row| Some(tell.row(row, inert_layers(topic, row)?)))).collect())
+                Ok(told.chain(inert.map(|row| tell.row(row, inert_layers(topic, row)))).collect())
             }
             BROKER_RESOURCE if name.is_empty() => {
                 let rows = BrokerConfig::ROWS.iter().filter(|row| is_asked(row.name));
@@ -157,10 +157,9 @@ fn topic_layers(catalog: &Catalog, topic: &Topic, name: &'static str) -> Layers 
     set.into_iter().chain(under).collect()
 }
 
-/// `None`: it is not set.
-fn inert_layers(topic: &Topic, row: &ConfigRow<InertConfig>) -> Option<Layers> {
-    let set = (ConfigSource::DynamicTopic, row.name, topic.overrides.get(row.name)?.clone());
-    Some(vec![set, (ConfigSource::Default, row.name, row.default.to_owned())])
+fn inert_layers(topic: &Topic, row: &ConfigRow<InertConfig>) -> Layers {
+    let set = topic.overrides.get(row.name).map(|value| (ConfigSource::DynamicTopic, row.name, value.clone()));
+    set.into_iter().chain([(ConfigSource::Default, row.name, row.default.to_owned())]).collect()
 }
 
 fn broker_layers(catalog: &Catalog, name: &'static str) -> Layers {

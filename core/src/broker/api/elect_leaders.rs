@@ -9,7 +9,6 @@
 //! - 1 kinds of election, an error for the request · 2 flexible
 //!
 //! Differs from Kafka
-//! - A broker on its own leads everything, for good (UNSUPPORTED_VERSION).
 //! - A refusal quotes 249 bytes of a topic's name at most.
 
 use kafka_wire::{
@@ -18,14 +17,29 @@ use kafka_wire::{
 };
 use kafka_wire_core::StrBytes;
 
-use super::Ask;
+use super::{Ask, Handled};
 use crate::{
-    broker::decide::Due,
-    controller::{Controller, Decision, ElectionKind, Refused},
+    broker::{Topics, decide::Due},
+    controller::{Controller, Decision, Elected, ElectionKind, Refused},
     error::ErrorCode,
     ids::PartitionIndex,
     turn::Turn,
 };
+
+impl Topics {
+    /// A broker on its own leads everything, for good.
+    pub(in crate::broker) fn on_elect_leaders(
+        &self,
+        turn: &mut Turn<'_>,
+        ask: Ask,
+        request: &ElectLeadersRequest,
+    ) -> Handled {
+        ask.reply(&match read(turn, ask, request) {
+            Ok((_, asked)) => response(turn, ask, self.catalog.elect_leaders(asked)),
+            Err(response) => response,
+        })
+    }
+}
 
 /// What the controller decides.
 pub(in crate::broker) fn decide(
@@ -35,34 +49,49 @@ pub(in crate::broker) fn decide(
     request: &ElectLeadersRequest,
 ) -> Decision<Due> {
     let failed = refusal(ask.version, request, &Refused::wordless(ErrorCode::NotController));
+    match read(turn, ask, request) {
+        Ok((kind, asked)) => {
+            let decision = controller.elect_leaders(kind, asked.as_deref());
+            decision.map(|elected| ask.due(&response(turn, ask, elected), &failed))
+        }
+        Err(response) => Decision::reply(ask.due(&response, &failed)),
+    }
+}
+
+type Asked = Option<Vec<(String, Vec<PartitionIndex>)>>;
+
+/// What it asks for, or the answer where nobody has to look.
+fn read(
+    turn: &mut Turn<'_>,
+    ask: Ask,
+    request: &ElectLeadersRequest,
+) -> Result<(ElectionKind, Asked), ElectLeadersResponse> {
     if request.topic_partitions.as_ref().is_some_and(Vec::is_empty) {
         // Whatever kind of election it asks for.
-        return Decision::reply(ask.due(&ElectLeadersResponse::default(), &failed));
+        return Err(ElectLeadersResponse::default());
     }
     let Some(kind) = ElectionKind::from_number(request.election_type) else {
         let why = format!("Unknown election type {}", request.election_type);
         ask.refuse(turn, ErrorCode::InvalidRequest);
-        let refused = refusal(ask.version, request, &Refused::new(ErrorCode::InvalidRequest, why));
-        return Decision::reply(ask.due(&refused, &failed));
+        return Err(refusal(ask.version, request, &Refused::new(ErrorCode::InvalidRequest, why)));
     };
-    let asked = request.topic_partitions.as_ref().map(|topics| {
-        let topics = topics.iter().map(|topic| (topic.topic.to_string(), topic.partitions.clone()));
-        topics.collect::<Vec<(String, Vec<PartitionIndex>)>>()
-    });
-    controller.elect_leaders(kind, asked.as_deref()).map(|elected| {
-        let topics = elected.into_iter().map(|(topic, partitions)| {
-            let results = partitions.into_iter().map(|(index, elected)| {
-                if let Err(refused) = &elected {
-                    ask.refuse(turn, refused.error);
-                }
-                result(index, elected.as_ref().err())
-            });
-            of_topic(StrBytes::from(topic), results)
+    let asked = request.topic_partitions.as_ref();
+    Ok((kind, asked.map(|topics| topics.iter().map(|one| (one.topic.to_string(), one.partitions.clone())).collect())))
+}
+
+fn response(turn: &mut Turn<'_>, ask: Ask, elected: Elected) -> ElectLeadersResponse {
+    let topics = elected.into_iter().map(|(topic, partitions)| {
+        let results = partitions.into_iter().map(|(index, elected)| {
+            if let Err(refused) = &elected {
+                ask.refuse(turn, refused.error);
+            }
+            result(index, elected.as_ref().err())
         });
-        let mut response = ElectLeadersResponse::default();
-        response.replica_election_results = topics.collect();
-        ask.due(&response, &failed)
-    })
+        of_topic(StrBytes::from(topic), results)
+    });
+    let mut response = ElectLeadersResponse::default();
+    response.replica_election_results = topics.collect();
+    response
 }
 
 /// Every partition is told the same.

@@ -219,8 +219,9 @@ fn configs_are_told_with_where_they_come_from() {
         let response: DescribeConfigsResponse = describe(broker, 4, 2, "one", keys).answer();
         response.results[0].configs.len()
     };
-    assert_eq!(count(&mut broker, None), crate::config::TopicConfig::ROWS.len());
-    assert_eq!(count(&mut broker, Some(&[])), crate::config::TopicConfig::ROWS.len());
+    let all = crate::config::TopicConfig::ROWS.len() + crate::config::InertConfig::ROWS.len();
+    assert_eq!(count(&mut broker, None), all);
+    assert_eq!(count(&mut broker, Some(&[])), all);
     let refused = [
         (2, "none", ErrorCode::UnknownTopicOrPartition),
         (2, "a b", ErrorCode::InvalidTopicException),

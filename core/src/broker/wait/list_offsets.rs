@@ -95,7 +95,7 @@ impl OffsetSearch {
         if log.is_stale(&range) {
             return topics.search(first.id, first.timestamp, first.is_committed);
         }
-        topics.visible(first.id, log.search_timestamp_in(at_or_after, &range, bytes), first.is_committed)
+        topics.visible(first.id, log.search_timestamp_in(at_or_after, &range, bytes)?, first.is_committed)
     }
 
     /// And without them.

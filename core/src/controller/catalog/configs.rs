@@ -43,7 +43,7 @@ impl Catalog {
     pub fn configure_topic(&mut self, topic: &str, edits: &[ConfigEdit]) -> Result<Vec<Change>, Refused> {
         let overrides = self.plan_topic_configs(topic, edits)?;
         let config = Arc::new(self.topic_config(&overrides)?);
-        let id = self.names.get(topic).copied().unwrap_or(TopicId::ZERO);
+        let id = self.names.get(topic).unwrap_or(TopicId::ZERO);
         let Some(topic) = self.topics.get_mut(&id) else { return Ok(Vec::new()) };
         (topic.overrides, topic.config) = (overrides, config);
         self.version += 1;

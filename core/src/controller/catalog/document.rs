@@ -39,7 +39,7 @@ impl Catalog {
     /// Takes what an earlier life knew; `None` for a first start.
     pub fn restore(&mut self, document: Option<Bytes>) -> Result<(), Fatal> {
         let Some(document) = document else { return Ok(()) };
-        let fatal = |why: String| Fatal { file: CATALOG_DOCUMENT.to_owned(), why };
+        let fatal = |why: String| Fatal::new(CATALOG_DOCUMENT, why);
         let lines = checked_lines(&document).map_err(fatal)?;
         let mut restored = self.clone();
         for (number, line) in lines.lines().enumerate().skip(1) {
@@ -88,7 +88,7 @@ impl Catalog {
         let (id, name) = (TopicId::parse(word()?)?, word()?.to_owned());
         let partitions = word()?.parse().ok().filter(|&count: &i32| count > 0)?;
         let is_internal = word()?.parse().ok()?;
-        let is_new = !self.topics.contains_key(&id) && !self.names.contains_key(&name);
+        let is_new = !self.topics.contains_key(&id) && self.names.get(&name).is_none();
         // What no request could have made would be opened all the same, log by log.
         if !is_new
             || self.check_room(1, partitions).is_err()

@@ -8,9 +8,6 @@ use crate::{
     sorted::SortedMap, wire::limits::TOPIC_NAME_BYTES_MAX,
 };
 
-/// The log of a metadata quorum, which is no topic.
-const METADATA_LOG: &str = "__cluster_metadata";
-
 /// What a client wants of a topic that is not there yet.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct NewTopic {
@@ -49,7 +46,7 @@ impl Catalog {
     /// How the topic would be, if it can be at all. Changes nothing: what `validate_only` asks for.
     pub fn plan_topic(&self, new: &NewTopic) -> Result<Topic, Refused> {
         check_topic_name(&new.name)?;
-        self.check_name_is_free(&new.name)?;
+        self.names.check_free(&new.name, |id| Some(self.topics.get(&id)?.name.clone()))?;
         let config = Arc::new(checked_topic_config(self.topic_config_default(), &new.overrides)?);
         let partitions = self.planned_partitions(new)?;
         self.check_room(1, partitions)?;
@@ -78,27 +75,6 @@ impl Catalog {
         self.names.remove(&topic.name);
         self.version += 1;
         Ok(vec![Change::TopicDeleted(topic)])
-    }
-
-    /// `.` and `_` make the same name of a metric, so Kafka lets only one of two such names be.
-    fn check_name_is_free(&self, name: &str) -> Result<(), Refused> {
-        if name == METADATA_LOG {
-            let why = format!("Creation of internal topic {name} is prohibited.");
-            return Err(Refused::new(ErrorCode::InvalidRequest, why));
-        }
-        if self.names.contains_key(name) {
-            return Err(Refused::new(ErrorCode::TopicAlreadyExists, format!("Topic '{name}' already exists.")));
-        }
-        let of_metric = |byte: u8| if byte == b'.' { b'_' } else { byte };
-        let collides =
-            |other: &&String| other.len() == name.len() && other.bytes().map(of_metric).eq(name.bytes().map(of_metric));
-        match name.contains(['.', '_']).then(|| self.names.keys().find(collides)).flatten() {
-            None => Ok(()),
-            Some(other) => Err(Refused::new(
-                ErrorCode::InvalidTopicException,
-                format!("Topic '{name}' collides with existing topic: {other}"),
-            )),
-        }
     }
 
     fn planned_partitions(&self, new: &NewTopic) -> Result<i32, Refused> {

@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use super::PartitionRegistration;
 use crate::{
+    controller::{catalog::Refused, names::TopicNames},
     ids::*,
     record::internal::metadata::{PartitionChangeRecord, PartitionRecord, TopicRecord},
     sorted::SortedMap,
@@ -14,7 +15,7 @@ use crate::{
 pub struct Topics {
     by_id: SortedMap<TopicId, Arc<TopicRegistration>>,
     /// Exactly the names of `by_id`.
-    names: SortedMap<Arc<str>, TopicId>,
+    names: TopicNames,
     /// Of all topics together.
     partitions: i64,
 }
@@ -70,16 +71,16 @@ impl Topics {
     }
 
     pub fn named(&self, name: &str) -> Option<&TopicRegistration> {
-        self.get(*self.names.get(name)?)
+        self.get(self.names.get(name)?)
     }
 
-    pub fn names(&self) -> impl Iterator<Item = &Arc<str>> {
-        self.names.keys()
+    pub(in crate::controller) fn check_name_is_free(&self, name: &str) -> Result<(), Refused> {
+        self.names.check_free(name, |id| Some(self.get(id)?.name.to_string()))
     }
 
     /// By rising name, as Kafka's tools list them.
     pub fn iter(&self) -> impl Iterator<Item = &TopicRegistration> {
-        self.names.values().filter_map(|id| self.get(*id))
+        self.names.ids().filter_map(|id| self.get(id))
     }
 
     /// Every partition, by rising name and index.
@@ -91,7 +92,7 @@ impl Topics {
     }
 
     pub(super) fn create(&mut self, record: &TopicRecord) {
-        if self.names.contains_key(&record.name) || self.by_id.contains_key(&record.topic_id) {
+        if self.names.get(&record.name).is_some() || self.by_id.contains_key(&record.topic_id) {
             return;
         }
         let TopicRecord { name, topic_id: id } = record.clone();

@@ -115,16 +115,12 @@ fn a_replica_on_a_new_disk_may_lead_once_it_is_in_sync() {
     let mut cluster = Cluster::of(2);
     let topic = cluster.assigned("t", &[&[1, 2]]);
     cluster.fence(2);
-    cluster.wait(10_000);
-    let directory = DirectoryId(uuid(22));
-    let (incarnation, directories) = (IncarnationId(uuid(22)), vec![directory]);
-    cluster.register(&BrokerRegistrationRequest { incarnation, directories, ..broker(2) }).unwrap();
-    cluster.unfence(2);
+    cluster.renew_disk(2);
     assert_eq!(cluster.partition(topic, 0).directory(BrokerId(2)), Some(DirectoryId(uuid(2))), "it has nothing yet");
 
     let joining = proposal(&cluster, topic, &[1, 2]);
     alter(&mut cluster, 1, joining).unwrap();
-    assert_eq!(cluster.partition(topic, 0).directory(BrokerId(2)), Some(directory));
+    assert_eq!(cluster.partition(topic, 0).directory(BrokerId(2)), Some(DirectoryId(uuid(22))));
     cluster.fence(1);
     assert_eq!(cluster.state(topic, 0).0, Some(2));
 }
@@ -135,16 +131,12 @@ fn an_empty_disk_leads_only_once_no_replica_has_its_old_one() {
     let topic = cluster.assigned("t", &[&[1, 2]]);
     cluster.fence(2);
     cluster.fence(1);
-    cluster.wait(10_000);
-    let mut leader_after_new_disk = |id, disk| {
-        let (incarnation, directories) = (IncarnationId(uuid(disk)), vec![DirectoryId(uuid(disk))]);
-        let request = BrokerRegistrationRequest { incarnation, directories, previous_epoch: Some(-1), ..broker(id) };
-        cluster.register(&request).unwrap();
-        cluster.unfence(id);
+    let mut leader_after_new_disk = |id| {
+        cluster.renew_disk(id);
         cluster.state(topic, 0).0
     };
-    assert_eq!(leader_after_new_disk(1, 21), None, "2 has records");
-    assert_eq!(leader_after_new_disk(2, 22), Some(1));
+    assert_eq!(leader_after_new_disk(1), None, "2 has records");
+    assert_eq!(leader_after_new_disk(2), Some(1));
 }
 
 #[test]
@@ -265,4 +257,87 @@ fn every_now_and_then_preferred_leaders_get_their_partitions_back() {
     let due = cluster.controller.balance();
     cluster.carry_out(due);
     assert_eq!(cluster.state(topic, 0).0, Some(1));
+}
+
+/// A topic on 2 and 3, of which 2 leads alone and 3 is eligible.
+fn with_one_eligible() -> (Cluster, TopicId) {
+    let mut cluster = Cluster::of(3);
+    let new = NewTopic { overrides: overrides(&[("min.insync.replicas", "2")]), ..assigned("t", &[&[2, 3]]) };
+    let topic = cluster.create(&[new]).1.remove(0).unwrap().id;
+    cluster.fence(3);
+    assert_eq!(cluster.state(topic, 0), (Some(2), vec![2], vec![3]));
+    (cluster, topic)
+}
+
+fn keep_no_eligible(cluster: &mut Cluster) {
+    let (name, kind) = ("eligible.leader.replicas.version".into(), Some(UpgradeKind::SafeDowngrade));
+    let down = cluster.controller.update_features(&[FeatureUpdate { name, level: 0, kind }], false);
+    assert_eq!(cluster.carry_out(down).1, Ok(()));
+}
+
+#[test]
+fn that_another_broker_flushes_keeps_nobody_eligible() {
+    for (flushes, eligible) in [(1, vec![3]), (2, vec![2, 3])] {
+        let (mut cluster, topic) = with_one_eligible();
+        cluster.set(ConfigResource::broker(BrokerId(flushes)), "log.flush.interval.messages", "1").unwrap();
+        restart(&mut cluster, 2, -1);
+        assert_eq!(cluster.state(topic, 0), (None, vec![], eligible));
+    }
+}
+
+/// R2: nothing holds the high watermark back for it from then on.
+#[test]
+fn who_was_eligible_is_not_once_that_is_turned_off() {
+    let (mut cluster, topic) = with_one_eligible();
+    keep_no_eligible(&mut cluster);
+    cluster.unfence(3);
+    cluster.fence(2);
+    assert_eq!(cluster.state(topic, 0), (None, vec![2], vec![]));
+}
+
+#[test]
+fn where_nobody_is_in_sync_then_who_led_last_is() {
+    let (mut cluster, topic) = with_one_eligible();
+    cluster.fence(2);
+    keep_no_eligible(&mut cluster);
+    assert_eq!(cluster.state(topic, 0), (None, vec![2], vec![]));
+    cluster.unfence(2);
+    assert_eq!(cluster.state(topic, 0).0, Some(2));
+}
+
+#[test]
+fn the_same_least_size_once_more_leaves_who_is_eligible() {
+    let (mut cluster, topic) = with_one_eligible();
+    cluster.set(ConfigResource::topic("t"), "min.insync.replicas", "2").unwrap();
+    assert_eq!(cluster.state(topic, 0).2, [3]);
+}
+
+#[test]
+fn an_empty_disk_leads_where_somebody_asks_for_an_unclean_election() {
+    let mut cluster = Cluster::of(2);
+    let topic = cluster.assigned("t", &[&[1, 2]]);
+    cluster.fence(2);
+    cluster.fence(1);
+    cluster.renew_disk(2);
+    for (kind, leader) in [(ElectionKind::Preferred, None), (ElectionKind::Unclean, Some(2))] {
+        let decision = cluster.controller.elect_leaders(kind, None);
+        cluster.carry_out(decision);
+        assert_eq!(cluster.state(topic, 0).0, leader);
+    }
+}
+
+#[test]
+fn a_round_of_elections_goes_on_until_none_is_left() {
+    let mut cluster = Cluster::with(|options| options.config.broker_session_timeout = i32::MAX as _);
+    (1..=2).for_each(|id| cluster.join(id));
+    let topic = cluster.assigned("t", &[&[1, 2][..]; 1_001]);
+    cluster.fence(2);
+    cluster.fence(1);
+    cluster.unfence(2);
+    cluster.set(ConfigResource::topic("t"), "unclean.leader.election.enable", "true").unwrap();
+    cluster.wait(300_000);
+    while let Some(due) = cluster.controller.next_due(cluster.now, true) {
+        cluster.carry_out(due);
+    }
+    assert_eq!(cluster.state(topic, 1_000).0, Some(2));
 }

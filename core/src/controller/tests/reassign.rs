@@ -115,3 +115,31 @@ fn a_long_name_is_not_quoted_whole() {
         assert!((249..300).contains(&refused.unwrap_err().message.unwrap().len()));
     }
 }
+
+#[test]
+fn a_replica_on_a_new_disk_leads_when_the_move_to_it_is_done() {
+    let mut cluster = Cluster::of(2);
+    let topic = cluster.assigned("t", &[&[1, 2]]);
+    cluster.fence(2);
+    reassign(&mut cluster, Some(&[2])).unwrap();
+    cluster.renew_disk(2);
+    assert_eq!(in_sync(&mut cluster, topic, &[1, 2]), Err(ErrorCode::NewLeaderElected));
+    assert_eq!(cluster.state(topic, 0), (Some(2), vec![2], vec![]));
+}
+
+#[test]
+fn who_led_last_does_not_lead_once_it_is_no_replica() {
+    let mut cluster = Cluster::of(3);
+    let topic = cluster.assigned("t", &[&[1]]);
+    cluster.set(ConfigResource::topic("t"), "unclean.leader.election.enable", "true").unwrap();
+    cluster.fence(3);
+    reassign(&mut cluster, Some(&[2, 3])).unwrap();
+    cluster.fence(1);
+    assert_eq!(cluster.state(topic, 0).0, Some(2));
+    cluster.fence(2);
+    reassign(&mut cluster, None).unwrap();
+    cluster.unfence(2);
+    assert_eq!(cluster.state(topic, 0).0, None);
+    cluster.unfence(1);
+    assert_eq!(cluster.state(topic, 0).0, Some(1));
+}

@@ -13,6 +13,9 @@ impl LogDir {
     /// once this is durable.
     pub(in crate::log) fn set_log_start(&mut self, id: TopicPartition, start: Offset) {
         self.log_starts.insert(id, start);
+        if let Some(durable) = self.durable_log_starts.get_mut(&id) {
+            *durable = start.min(*durable);
+        }
         self.is_log_starts_dirty = true;
     }
 

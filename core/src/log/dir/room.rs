@@ -6,6 +6,7 @@ use super::{DirState, LogDir, gathered::Gathered};
 use crate::{
     effect::{StorageErrorKind, WriteOp},
     log::{checkpoint, layout},
+    rng::Rng,
     time::Instant,
 };
 
@@ -78,6 +79,13 @@ impl Room {
     }
 }
 
+/// Bytes that take their room. Zeros would not: browsers compress what they keep, and so do some file systems.
+pub fn ballast(len: u64) -> Bytes {
+    let (mut rng, mut bytes) = (Rng::new(1), vec![0; len as usize]);
+    bytes.chunks_mut(8).for_each(|word| word.copy_from_slice(&rng.next_u64().to_le_bytes()[..word.len()]));
+    bytes.into()
+}
+
 fn frees(op: &WriteOp) -> bool {
     !matches!(op, WriteOp::Append { .. } | WriteOp::Put { .. })
 }
@@ -110,13 +118,12 @@ impl LogDir {
     /// The commit after which appends are taken again: it writes as much as failed, takes that back to the kept room,
     /// and raises the epoch, because what was appended and lost in the old one may have been seen.
     pub(super) fn probe(&self) -> Option<Gathered> {
-        let zeros =
-            |len: u64| WriteOp::Put { file: layout::KEPT_ROOM.into(), bytes: Bytes::from(vec![0; len as usize]) };
+        let put = |len: u64| WriteOp::Put { file: layout::KEPT_ROOM.into(), bytes: ballast(len) };
         let kept = u64::from(self.options.kept_room);
         let mut work = Gathered { sync: true, ..Gathered::default() };
         work.ops = vec![
-            zeros(kept + self.room.failed_bytes),
-            zeros(kept),
+            put(kept + self.room.failed_bytes),
+            put(kept),
             WriteOp::Put { file: layout::BROKER_EPOCH.into(), bytes: checkpoint::write_broker_epoch(self.epoch + 1) },
         ];
         Some(work)

@@ -23,7 +23,7 @@ impl Recovery {
         let properties = self.properties(turn, identity)?;
         if self.documents.contains_key(layout::CATALOG) {
             let why = "the log dir is of a broker without a quorum".to_owned();
-            return Err(Fatal { file: layout::CATALOG.to_owned(), why });
+            return Err(Fatal::new(layout::CATALOG, why));
         }
         let starts = self.offsets(layout::LOG_STARTS)?;
         let points = self.offsets(layout::RECOVERY_POINTS)?;
@@ -37,8 +37,9 @@ impl Recovery {
             let Some((topic, partition)) = layout::parse_partition_dir(&dir) else { continue };
             let offset = |of: &SortedMap<Arc<str>, Offset>| of.get(&dir).copied().unwrap_or(0).max(0);
             let is_metadata = topic == layout::METADATA_TOPIC;
+            let start = self.documents.contains_key(layout::LOG_STARTS).then(|| offset(&starts));
             // Leader epochs are the quorum's and the controller's, of which the dir knows nothing.
-            let noted = Noted { start: offset(&starts), point: offset(&points), epoch_max: None };
+            let noted = Noted { start, point: offset(&points), epoch_max: None };
             // Whose the others are is in their `partition.metadata`.
             let topic = if is_metadata { TopicId::METADATA } else { TopicId::ZERO };
             let id = TopicPartition { topic, partition };
@@ -52,7 +53,7 @@ impl Recovery {
 
     /// What the dir says, held against who opens it; a new one for a new dir.
     fn properties(&self, turn: &mut Turn<'_>, identity: &Identity) -> Result<MetaProperties, Fatal> {
-        let fatal = |why: String| Fatal { file: layout::META_PROPERTIES.to_owned(), why };
+        let fatal = |why: String| Fatal::new(layout::META_PROPERTIES, why);
         let Some(document) = self.documents.get(layout::META_PROPERTIES) else {
             if self.files.values().any(has_records) || self.documents.contains_key(layout::QUORUM_STATE) {
                 return Err(fatal("is missing, though the log dir is in use".to_owned()));

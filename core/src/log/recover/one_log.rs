@@ -42,8 +42,8 @@ pub(super) struct LoadWanted {
 /// What the dir's documents say of a log.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Noted {
-    /// Where the log begins at least.
-    pub(super) start: Offset,
+    /// Where the log begins at least. `None`: the dir has no such document.
+    pub(super) start: Option<Offset>,
     /// Up to here it was durable.
     pub(super) point: Offset,
     /// No batch is of a later epoch, if that is known.
@@ -71,6 +71,7 @@ pub(super) struct LogRecovery {
     files: SortedMap<LogFile, u64>,
     /// Where the log begins at least.
     start: Offset,
+    is_start_noted: bool,
     /// Up to here it was durable.
     point: Offset,
     epoch_max: Option<LeaderEpoch>,
@@ -131,7 +132,8 @@ impl LogRecovery {
             id,
             dir,
             files,
-            start,
+            start: start.unwrap_or(0),
+            is_start_noted: start.is_some(),
             point,
             epoch_max,
             read_from: 0,
@@ -319,6 +321,7 @@ impl LogRecovery {
             return Err(self.fatal(why));
         }
         let log_start = self.start.max(self.segments.first().map_or(0, Segment::base_offset));
+        let mut snapshots_from = 0;
         if self.segments.is_empty() || self.next_offset < self.start {
             // Everything below the log's start is gone, or about to be: the log goes on from there.
             if log_start > 0 {
@@ -326,7 +329,13 @@ impl LogRecovery {
             }
             let gone: Vec<FileName> = self.segments.drain(..).flat_map(|segment| segment.files()).collect();
             self.cut.extend(gone.into_iter().map(|file| WriteOp::Remove { file }));
-            self.write.retain(|op| !matches!(op, WriteOp::Append { .. }));
+            let metadata = layout::path(&self.dir, LogFile::PartitionMetadata);
+            self.write.retain(|op| matches!(op, WriteOp::Put { file, .. } if *file == metadata));
+            if self.snapshot < log_start {
+                // What ended a transaction that is open here may lie in what was passed over, and would never come.
+                self.producers = self.producers.emptied();
+                snapshots_from = log_start;
+            }
             self.segments.push(Segment::new(&self.dir, log_start, self.now));
             self.next_offset = log_start;
         }
@@ -341,7 +350,7 @@ impl LogRecovery {
         let mut snapshots = Vec::new();
         for file in self.files.keys().copied().collect::<Vec<_>>() {
             match file {
-                LogFile::Snapshot(offset) if offset <= log_end => snapshots.push(offset),
+                LogFile::Snapshot(offset) if (snapshots_from..=log_end).contains(&offset) => snapshots.push(offset),
                 LogFile::Snapshot(_) => self.remove(file),
                 _ => {}
             }
@@ -408,6 +417,6 @@ impl LogRecovery {
     }
 
     fn fatal(&self, why: String) -> Fatal {
-        Fatal { file: self.dir.to_string(), why }
+        Fatal::new(&self.dir, why)
     }
 }

@@ -107,7 +107,7 @@ impl Shelf {
                 TimestampSearch::NotFound => return None,
                 TimestampSearch::Load { at_or_after, range } => {
                     let bytes = self.world.disk.load(&range.file, range.at, range.len).unwrap();
-                    search = self.log.search_timestamp_in(at_or_after, &range, bytes);
+                    search = self.log.search_timestamp_in(at_or_after, &range, bytes).unwrap();
                 }
             }
         }
@@ -318,4 +318,18 @@ proptest! {
             }
         }
     }
+}
+
+#[test]
+fn a_search_that_meets_a_damaged_batch_does_not_say_that_there_is_nothing() {
+    let mut shelf = Shelf::new(TopicConfig::default());
+    (0..2).for_each(|at| _ = shelf.append(batch(1, 10, Timestamp(START + at))).unwrap());
+    shelf.settle();
+    shelf.chill();
+    let TimestampSearch::Load { at_or_after, range } = shelf.log.search_timestamp(Timestamp(START + 1)) else {
+        panic!("it is in memory");
+    };
+    let mut bytes = shelf.world.disk.load(&range.file, range.at, range.len).unwrap().to_vec();
+    bytes[70] ^= 1;
+    assert_eq!(shelf.log.search_timestamp_in(at_or_after, &range, bytes.into()).err(), Some(ErrorCode::CorruptMessage));
 }

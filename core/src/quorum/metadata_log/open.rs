@@ -40,10 +40,8 @@ impl FoundLog {
             None => ElectionState::default(),
             Some(document) => {
                 let text = std::str::from_utf8(document).ok();
-                text.and_then(ElectionState::parse).ok_or_else(|| Fatal {
-                    file: layout::QUORUM_STATE.to_owned(),
-                    why: "is damaged: whom this node voted for is not known".to_owned(),
-                })?
+                let damaged = || Fatal::new(layout::QUORUM_STATE, "is damaged: whom this node voted for is not known");
+                text.and_then(ElectionState::parse).ok_or_else(damaged)?
             }
         };
         let snapshots = opened.checkpoints.into_iter();

@@ -215,3 +215,18 @@ fn who_has_only_what_its_leader_let_go_begins_with_the_leaders_first_batch() {
     let log = broker.partitions.get(first).expect("it is there").log();
     assert_eq!((log.log_start_offset(), log.log_end_offset(), log.latest_epoch()), (4, 7, 2));
 }
+
+#[test]
+fn what_its_leader_has_let_go_of_whole_takes_no_room_here() {
+    let (mut broker, [first, _]) = follower();
+    let mut records = batch(3, 10, Timestamp(1));
+    records.place(0, 1);
+    for (end, records) in [(0, records.to_bytes()), (3, bytes::Bytes::new())] {
+        fetch(&mut broker).expect("a Fetch");
+        let fetched = Fetched { error: None, high_watermark: end, log_start: end, diverging: None, records };
+        let answer = ReplicaFetched { session: 7, partitions: vec![(first, fetched)] };
+        broker.turn(|turn, partitions, dir| partitions.on_replicated(turn, dir, LEADER, answer));
+        assert!(broker.settle());
+    }
+    assert_eq!(broker.partitions.get(first).unwrap().log().size(), 0);
+}

@@ -18,6 +18,7 @@ use crate::{
         segment::Segment,
     },
     record::{BatchHeader, internal::TransactionMarker},
+    time::Timestamp,
     trace::event::Mended,
 };
 
@@ -46,8 +47,10 @@ impl LogRecovery {
             return Ok(());
         };
         if first > self.start {
-            // Files of a log's beginning go only after its start is durable: the first ones never were.
-            if self.durable() > 0 {
+            // Files of a log's beginning go only after its start is durable: the first ones never were. Unless its epochs
+            // know of a later start, and the dir has no document of starts: then somebody has removed that.
+            let is_start_lost = !self.is_start_noted && self.epochs.rows().first().is_some_and(|row| row.1 > 0);
+            if self.durable() > 0 || is_start_lost {
                 return Err(self.fatal(format!("begins at {first} instead of {}", self.start)));
             }
             (self.next_offset, self.waiting) = (self.start, found);
@@ -102,7 +105,9 @@ impl LogRecovery {
         let is_durable = next.is_some_and(|next| next < self.read_from);
         let in_segment = |relative: u32| next.is_none_or(|next| segment.base_offset() + i64::from(relative) < next);
         let is_offset_sane = offsets.last().is_none_or(|last| in_segment(last.0));
-        match TimeIndex::decode(bytes).filter(|times| times.last().is_none_or(|last| in_segment(last.1))) {
+        // Zeros would say that all of it is of 1970, and due for retention.
+        let is_sane = |last: (Timestamp, u32)| in_segment(last.1) && last != (Timestamp(0), 0);
+        match TimeIndex::decode(bytes).filter(|times| times.last().is_none_or(is_sane)) {
             _ if !is_offset_sane => {
                 self.note_mended(Mended::IndexDamaged);
                 self.enter_scan(segment, len, 0);
@@ -180,7 +185,7 @@ impl LogRecovery {
     }
 
     fn on_segment_end(&mut self, scan: Box<Scan>, cut: u64) -> Result<(), Fatal> {
-        let kept = scan.kept_entries;
+        let mut kept = scan.kept_entries;
         let next_offset = scan.next_offset();
         let mut segment = scan.segment;
         if cut > 0 {
@@ -192,7 +197,8 @@ impl LogRecovery {
         }
         self.next_offset = next_offset;
         self.drop_compacted();
-        if self.waiting.front().is_some_and(|next| next.0 == next_offset) {
+        let is_sealed = self.waiting.front().is_some_and(|next| next.0 == next_offset);
+        if is_sealed {
             segment.seal(&mut Vec::new());
         }
         let base = segment.base_offset();
@@ -204,6 +210,11 @@ impl LogRecovery {
             if self.files.get(&file).is_some_and(|found| *found > len) {
                 self.cut.push(WriteOp::Truncate { file: layout::path(&self.dir, file), len });
             }
+        }
+        if is_sealed && kept.1 == 0 && !segment.times().is_empty() {
+            // Whole or not at all: once it is there, the segment is not read again (`compact/swap.rs`).
+            self.write.push(WriteOp::Put { file: segment.time_index(), bytes: segment.times().encode_from(0) });
+            kept.1 = segment.times().len();
         }
         segment.write_indexes(kept, &mut self.write);
         self.mend_aborted(&mut segment);
@@ -220,11 +231,13 @@ impl LogRecovery {
         segment.aborted().iter().for_each(|aborted| all.push(*aborted));
         let kept = all.common(&found);
         let (file, len) = (LogFile::TransactionIndex(base), u64::from(kept) * AbortedTransactions::ENTRY_BYTES);
-        if self.files.get(&file).is_some_and(|found| *found > len) {
+        if kept < all.count() {
+            // At once, and before the time index vouches for it: one that is too short cannot be told from one that is whole.
+            self.cut.push(WriteOp::Put { file: layout::path(&self.dir, file), bytes: all.encode_from(0) });
+        } else if self.files.get(&file).is_some_and(|found| *found > len) {
             self.cut.push(WriteOp::Truncate { file: layout::path(&self.dir, file), len });
         }
         *segment.aborted_mut() = all;
-        segment.write_aborted(kept, &mut self.write);
     }
 
     /// Segments that lie in the one before: the end came when compaction had put it in their place, and they were not removed yet.

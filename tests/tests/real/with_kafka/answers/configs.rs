@@ -43,7 +43,7 @@ fn describing(kind: i8, name: &str, keys: Option<&[&str]>) -> DescribeConfigsReq
 fn settle_described(answer: &mut DescribeConfigsResponse) {
     for result in &mut answer.results {
         let is_ours = |config: &DescribeConfigsResourceResult| match (result.resource_type, &*config.name) {
-            (TOPIC, name) => TopicConfig::row(name).is_some() || is_inert_and_set(name, config.config_source),
+            (TOPIC, name) => TopicConfig::row(name).is_some() || InertConfig::row(name).is_some(),
             (_, name) => BrokerConfig::row(name).is_some(),
         };
         result.error_message = result.error_message.as_ref().map(|_| StrBytes::from("words"));
@@ -54,10 +54,6 @@ fn settle_described(answer: &mut DescribeConfigsResponse) {
         result.configs.sort_by(|left, right| left.name.cmp(&right.name));
         result.configs.iter_mut().for_each(settle_config);
     }
-}
-
-pub(super) fn is_inert_and_set(name: &str, source: i8) -> bool {
-    InertConfig::row(name).is_some() && source == OF_TOPIC
 }
 
 fn settle_config(config: &mut DescribeConfigsResourceResult) {

@@ -10,7 +10,7 @@ use kafka_wire::{
 use kafka_wire_core::StrBytes;
 use ottla_core::wire::Api;
 
-use super::{compare_clusters, with};
+use super::{Both, compare, compare_clusters, with};
 
 fn electing(kind: i8, topics: Option<&[(&str, &[i32])]>) -> ElectLeadersRequest {
     with(|request: &mut ElectLeadersRequest| {
@@ -26,31 +26,34 @@ fn electing(kind: i8, topics: Option<&[(&str, &[i32])]>) -> ElectLeadersRequest 
 }
 
 /// Each in an order of its own; other tests have topics too.
-fn settle_elected(answer: &mut ElectLeadersResponse) {
-    answer.replica_election_results.retain(|topic| topic.topic.starts_with("elected"));
+fn settle_elected(answer: &mut ElectLeadersResponse, name: &str) {
+    answer.replica_election_results.retain(|topic| [name, "elected-missing"].contains(&&*topic.topic));
     answer.replica_election_results.sort_by(|left, right| left.topic.cmp(&right.topic));
 }
 
 #[test]
 fn leaders_are_elected_or_need_not_be() {
-    compare_clusters(|both| {
-        both.create("elected", 2, &[]);
-        for version in Api::ElectLeaders.served() {
-            let kinds: &[i8] = if version == 0 { &[0] } else { &[0, 1, 2, -1] };
-            for &kind in kinds {
-                for (what, topics) in [
-                    ("led", Some(&[("elected", &[0, 1][..])][..])),
-                    ("missing", Some(&[("elected", &[7, -1]), ("elected-missing", &[0])])),
-                    ("no partitions", Some(&[("elected", &[])])),
-                    ("nothing", Some(&[])),
-                    ("everything", None),
-                ] {
-                    let what = format!("{what}, {kind}");
-                    both.ask_settled(&what, version, |_| electing(kind, topics), settle_elected);
-                }
+    compare(|both| elect(both, "elected-alone"));
+    compare_clusters(|both| elect(both, "elected"));
+}
+
+fn elect(both: &mut Both, name: &str) {
+    both.create(name, 2, &[]);
+    for version in Api::ElectLeaders.served() {
+        let kinds: &[i8] = if version == 0 { &[0] } else { &[0, 1, 2, -1] };
+        for &kind in kinds {
+            for (what, topics) in [
+                ("led", Some(&[(name, &[0, 1][..])][..])),
+                ("missing", Some(&[(name, &[7, -1]), ("elected-missing", &[0])])),
+                ("no partitions", Some(&[(name, &[])])),
+                ("nothing", Some(&[])),
+                ("everything", None),
+            ] {
+                let what = format!("{what}, {kind}");
+                both.ask_settled(&what, version, |_| electing(kind, topics), |answer| settle_elected(answer, name));
             }
         }
-    });
+    }
 }
 
 fn moving(topic: &str, partitions: &[(i32, Option<&[i32]>)]) -> AlterPartitionReassignmentsRequest {
@@ -74,44 +77,47 @@ fn settle_moved(answer: &mut AlterPartitionReassignmentsResponse) {
 
 #[test]
 fn partitions_move_or_are_refused() {
-    compare_clusters(|both| {
-        both.create("moved", 2, &[]);
-        for version in Api::AlterPartitionReassignments.served() {
-            let cases: &[(&str, &str, &[(i32, Option<&[i32]>)])] = &[
-                ("where it is", "moved", &[(0, Some(&[1]))]),
-                ("nowhere", "moved", &[(0, Some(&[]))]),
-                ("to nobody", "moved", &[(0, Some(&[2])), (1, Some(&[-1]))]),
-                ("twice to one", "moved", &[(0, Some(&[1, 1]))]),
-                ("back", "moved", &[(0, None)]),
-                ("a missing partition", "moved", &[(5, Some(&[1])), (5, None)]),
-                ("a missing topic", "moved-missing", &[(0, Some(&[1])), (0, None)]),
-                ("no partitions", "moved", &[]),
-            ];
-            for (what, topic, partitions) in cases {
-                for may_change in [true, false] {
-                    if !may_change && version == 0 {
-                        continue;
-                    }
-                    let mut request = moving(topic, partitions);
-                    request.allow_replication_factor_change = may_change;
-                    let what = format!("{what}, {may_change}");
-                    both.ask_settled(&what, version, |_| request.clone(), settle_moved);
+    compare(|both| reassign(both, "moved-alone"));
+    compare_clusters(|both| reassign(both, "moved"));
+}
+
+fn reassign(both: &mut Both, name: &str) {
+    both.create(name, 2, &[]);
+    for version in Api::AlterPartitionReassignments.served() {
+        let cases: &[(&str, &str, &[(i32, Option<&[i32]>)])] = &[
+            ("where it is", name, &[(0, Some(&[1]))]),
+            ("nowhere", name, &[(0, Some(&[]))]),
+            ("to nobody", name, &[(0, Some(&[2])), (1, Some(&[-1]))]),
+            ("twice to one", name, &[(0, Some(&[1, 1]))]),
+            ("back", name, &[(0, None)]),
+            ("a missing partition", name, &[(5, Some(&[1])), (5, None)]),
+            ("a missing topic", "moved-missing", &[(0, Some(&[1])), (0, None)]),
+            ("no partitions", name, &[]),
+        ];
+        for (what, topic, partitions) in cases {
+            for may_change in [true, false] {
+                if !may_change && version == 0 {
+                    continue;
                 }
+                let mut request = moving(topic, partitions);
+                request.allow_replication_factor_change = may_change;
+                let what = format!("{what}, {may_change}");
+                both.ask_settled(&what, version, |_| request.clone(), settle_moved);
             }
-            both.ask("nothing", version, |_| AlterPartitionReassignmentsRequest::default());
         }
-        let listing = |topics: Option<&[(&str, &[i32])]>| {
-            let asked = |(name, partitions): &(&str, &[i32])| {
-                with(|topic: &mut ListPartitionReassignmentsTopics| {
-                    (topic.name, topic.partition_indexes) = (StrBytes::from(*name), partitions.to_vec());
-                })
-            };
-            with(|request: &mut ListPartitionReassignmentsRequest| {
-                request.topics = topics.map(|topics| topics.iter().map(asked).collect());
+        both.ask("nothing", version, |_| AlterPartitionReassignmentsRequest::default());
+    }
+    let listing = |topics: Option<&[(&str, &[i32])]>| {
+        let asked = |(name, partitions): &(&str, &[i32])| {
+            with(|topic: &mut ListPartitionReassignmentsTopics| {
+                (topic.name, topic.partition_indexes) = (StrBytes::from(*name), partitions.to_vec());
             })
         };
-        both.ask("all moves", 0, |_| listing(None));
-        both.ask("no moves", 0, |_| listing(Some(&[])));
-        both.ask("some moves", 0, |_| listing(Some(&[("moved", &[0, 9]), ("moved-missing", &[0])])));
-    });
+        with(|request: &mut ListPartitionReassignmentsRequest| {
+            request.topics = topics.map(|topics| topics.iter().map(asked).collect());
+        })
+    };
+    both.ask("all moves", 0, |_| listing(None));
+    both.ask("no moves", 0, |_| listing(Some(&[])));
+    both.ask("some moves", 0, |_| listing(Some(&[(name, &[0, 9]), ("moved-missing", &[0])])));
 }

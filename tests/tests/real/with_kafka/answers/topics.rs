@@ -8,7 +8,10 @@ use kafka_wire::{
     delete_topics_request::DeleteTopicState,
 };
 use kafka_wire_core::{StrBytes, Uuid};
-use ottla_core::{config::TopicConfig, wire::Api};
+use ottla_core::{
+    config::{InertConfig, TopicConfig},
+    wire::Api,
+};
 
 use super::{Both, Side, compare, with};
 
@@ -53,10 +56,8 @@ fn settle_created(answer: &mut CreateTopicsResponse) {
         configs.for_each(|configs| {
             // Kafka has set this one for the cluster.
             configs.retain(|config| &*config.name != "min.insync.replicas");
-            configs.retain(|config| {
-                TopicConfig::row(&config.name).is_some()
-                    || super::configs::is_inert_and_set(&config.name, config.config_source)
-            });
+            configs
+                .retain(|config| TopicConfig::row(&config.name).is_some() || InertConfig::row(&config.name).is_some());
             configs.sort_by(|left, right| left.name.cmp(&right.name));
         });
     }

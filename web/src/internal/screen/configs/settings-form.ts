@@ -139,7 +139,7 @@ export class SettingsForm extends Screen {
     if (!cluster || !topic) return;
     const found = await cluster.configs(topic.name).catch(failureOf);
     if (topic.id !== this.#topic || !this.isConnected) return;
-    if (Array.isArray(found)) [this.#entries, this.#unloaded] = [found, undefined];
+    if (Array.isArray(found)) [this.#entries, this.#unloaded] = [found.filter(isWorthShowing), undefined];
     else {
       this.#unloaded = found;
       this.#loadLater();
@@ -152,6 +152,11 @@ export class SettingsForm extends Screen {
     // A hidden page asks for nothing.
     this.#again = setTimeout(() => (document.hidden ? this.#loadLater() : void this.#load()), AGAIN_AFTER);
   }
+}
+
+/** One that changes nothing is shown only where somebody has set it. */
+function isWorthShowing({ name, source }: ConfigEntry): boolean {
+  return source === SET_HERE || textIfKnown(`config.${name}`) !== undefined;
 }
 
 /** What the setting means. All that change something have words of their own. */

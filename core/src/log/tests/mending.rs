@@ -1,0 +1,125 @@
+//! Opening a log that was begun anew or damaged, with power lost at any call of either.
+
+use super::{
+    disk::Disk,
+    follower::{Follower, assert_holds, listed, open},
+    world::{Fault, World, batch, transactional},
+};
+use crate::{
+    effect::FileName,
+    log::layout::{self, LogFile},
+    rng::Rng,
+};
+
+/// Some segments with transactions, all durable and none read at the next start.
+fn filled(seed: u64) -> Follower {
+    let mut follower = Follower::new(seed);
+    follower.give_some(&mut Rng::new(seed / 100), 60);
+    follower.checkpoint();
+    follower
+}
+
+fn files(disk: &Disk, is_meant: fn(LogFile) -> bool) -> Vec<FileName> {
+    disk.names().into_iter().filter(|name| layout::parse(name).is_some_and(|(_, file)| is_meant(file))).collect()
+}
+
+/// Begins anew at what `prepare` gives, and loses power at each call in turn. Gives each world that was left.
+fn begun_anew(prepare: impl Fn(&mut Follower) -> i64) -> impl Iterator<Item = World> {
+    (0..20).flat_map(|seed| (0..5).map(move |call| (seed, call))).map(move |(seed, call)| {
+        let mut follower = filled(seed);
+        let start = prepare(&mut follower);
+        follower.checkpoint();
+        follower.world.fault = Some((follower.world.calls + call, Fault::Crash(false)));
+        follower.log.restart_at(&mut follower.world.turn(), &mut follower.dir, start);
+        follower.settle();
+        follower.world.fault = None;
+        follower.world
+    })
+}
+
+#[test]
+fn a_log_that_begins_anew_further_on_has_no_transaction_open() {
+    let prepare = |follower: &mut Follower| {
+        follower.give(transactional(1, follower.world.now.wall, (20, 0, 0)));
+        1_000
+    };
+    let mut anew = 0;
+    for mut world in begun_anew(prepare) {
+        // The second time from what the first left.
+        for _ in 0..2 {
+            let (_, log) = open(&mut world);
+            if log.log_start_offset() == 1_000 {
+                assert_eq!(log.producers().first_unstable(1_010), None);
+                anew += 1;
+            }
+        }
+    }
+    assert!(anew > 0);
+}
+
+#[test]
+fn a_log_that_begins_anew_further_back_opens() {
+    let prepare = |follower: &mut Follower| {
+        let start = follower.log.log_end_offset() - 1;
+        follower.log.raise_start(&mut follower.world.turn(), &mut follower.dir, start);
+        2
+    };
+    for mut world in begun_anew(prepare) {
+        let (_, log) = open(&mut world);
+        assert!(log.log_start_offset() > 2 || log.log_end_offset() == 2);
+    }
+}
+
+#[test]
+fn what_was_aborted_is_known_however_often_its_mending_is_broken_off() {
+    let with_zeros = |disk: &mut Disk| {
+        let indexes = files(disk, |file| matches!(file, LogFile::TransactionIndex(_)));
+        assert!(!indexes.is_empty());
+        indexes.iter().for_each(|file| disk.damage(file, |bytes| bytes.extend([0; 34])));
+    };
+    let as_in_a_swap = |disk: &mut Disk| {
+        let is_of_first =
+            |file| matches!(file, LogFile::TransactionIndex(0) | LogFile::TimeIndex(0) | LogFile::Index(0));
+        files(disk, is_of_first).iter().for_each(|file| disk.lose(file));
+    };
+    for damage in [with_zeros, as_in_a_swap] {
+        for seed in (0..1_000).step_by(50) {
+            let Follower { mut world, batches, .. } = filled(seed);
+            damage(&mut world.disk);
+            for call in 0.. {
+                let mut world = World::on(world.disk.clone(), seed + call);
+                world.fault = Some((call, Fault::Crash(false)));
+                if world.open(|_| listed()).is_some() {
+                    break;
+                }
+                let (_, log) = open(&mut world);
+                assert_holds(&log, &world.disk, &batches);
+            }
+        }
+    }
+}
+
+#[test]
+fn a_time_index_of_zeros_is_made_again() {
+    let Follower { mut world, batches, .. } = filled(1);
+    let first = &files(&world.disk, |file| file == LogFile::TimeIndex(0))[0];
+    world.disk.damage(first, |bytes| *bytes = vec![0; 12]);
+    let (_, log) = open(&mut world);
+    assert_holds(&log, &world.disk, &batches);
+}
+
+/// That is what operators of Kafka do where one of the two is damaged.
+#[test]
+fn without_both_offset_checkpoints_nothing_is_removed() {
+    let mut follower = filled(1);
+    let start = follower.log.log_end_offset();
+    follower.give(batch(1, 9_000, follower.world.now.wall));
+    follower.settle();
+    follower.log.raise_start(&mut follower.world.turn(), &mut follower.dir, start);
+    follower.checkpoint();
+    let mut world = follower.world;
+    [layout::LOG_STARTS, layout::RECOVERY_POINTS].into_iter().for_each(|document| world.disk.lose(document));
+    let before = world.disk.names();
+    let refused = world.open(|_| listed()).expect("power stays on").err().expect("where it begins is not known");
+    assert_eq!((refused.why, world.disk.names()), (format!("begins at {start} instead of 0"), before));
+}
