@@ -44,7 +44,6 @@ use crate::{
     broker::{OnRecovery, Question},
     channel::{Fault, Wire},
     client::PageClient,
-    idb::{IdbStorage, QUOTA_EXCEEDED},
     lock::WebLock,
     storage::PageStorage,
     world::World,
@@ -52,6 +51,9 @@ use crate::{
 use home::{Home, client_address};
 use reserve::Reserve;
 use seat::Seat;
+
+/// Tries to start without room, between which the browser tidies up.
+const STARTS_MAX: u32 = 8;
 
 /// What the page wants to hear of.
 pub trait Listener {
@@ -95,17 +97,15 @@ impl Cluster {
     /// One that cannot does not keep the others from it.
     pub async fn start(options: StartOptions, listener: Rc<dyn Listener>) -> Result<Self, Refusal> {
         options.check()?;
-        match Self::open(options.clone(), Rc::clone(&listener)).await {
-            // Others have filled the quota meanwhile. The room was kept for this.
-            Err(why)
-                if options.open == Open::Exclusive && why.detail.iter().any(|why| why.contains(QUOTA_EXCEEDED)) =>
-            {
-                let lock = door::lock(&options.name).await?;
-                IdbStorage::delete(&options::reserve_name(&options.name)).await.map_err(|_| why)?;
-                drop(lock);
-                Self::open(options, listener).await
+        let mut tries = 1;
+        loop {
+            match Self::open(options.clone(), Rc::clone(&listener)).await {
+                Err(why) if why.code == "no-room" && options.open == Open::Exclusive && tries < STARTS_MAX => {
+                    reserve::give_up_to_start(&options.name, tries > 1).await.map_err(|_| why)?;
+                }
+                opened => return opened,
             }
-            opened => opened,
+            tries += 1;
         }
     }
 
@@ -131,9 +131,9 @@ impl Cluster {
         check_enough(&seats)?;
         home.cluster_id = seats.iter().find_map(|seat| seat.cluster_id()).ok_or_else(Refusal::closed)?;
         let client = PageClient::start(&home.world, seats.iter().map(|seat| client_address(seat.id)).collect());
-        let is_kept = lock.is_some() && brokers > 1;
+        let is_stored = lock.is_some();
         let inner = Inner {
-            reserve: is_kept.then(|| Reserve::new(options::reserve_name(&home.name))),
+            reserve: (is_stored && brokers > 1).then(|| Reserve::new(&home.name)),
             running: RefCell::new(Some(Running { client: Rc::new(client), seats: seats.clone(), _lock: lock })),
             began: home.world.clock.millis(),
             home,
@@ -147,7 +147,9 @@ impl Cluster {
         join_all(seats.iter().map(|seat| seat.ask(Question::Settled))).await;
         // Last, since the brokers need room to start; and before anybody may write, who could take it.
         if let Some(reserve) = &cluster.0.reserve {
-            reserve.make().await;
+            reserve.make(&seats).await;
+        }
+        if is_stored {
             spawn_local(reserve::watch(Rc::downgrade(&cluster.0)));
         }
         Ok(cluster)

@@ -12,6 +12,7 @@ mod event;
 mod filling;
 mod load;
 mod open;
+mod rest;
 mod snapshot;
 
 use std::{
@@ -37,12 +38,10 @@ use web_sys::DomException;
 
 use self::{directory::Directory, open::Database};
 
-pub use snapshot::Piece;
+pub use self::{rest::REST, snapshot::Piece};
 
 /// Bytes of one record at most.
 const CHUNK_BYTES_MAX: u64 = 60 << 10;
-/// The platform's name for want of room.
-pub const QUOTA_EXCEEDED: &str = "QuotaExceededError";
 const NAMES: &str = "names";
 const CHUNKS: &str = "chunks";
 
@@ -60,7 +59,9 @@ pub struct IdbStorage(Rc<Inner>);
 
 #[derive(Debug)]
 struct Inner {
-    database: Database,
+    name: String,
+    /// Another one after each rest.
+    database: RefCell<Rc<Database>>,
     durability: Durability,
     directory: RefCell<Directory>,
     /// How much longer each commit takes than it has to.
@@ -71,6 +72,12 @@ struct Inner {
     was_filled: Cell<bool>,
     /// Ends when the last commit that was called has ended.
     last: RefCell<Shared<oneshot::Receiver<()>>>,
+}
+
+impl Inner {
+    fn database(&self) -> Rc<Database> {
+        Rc::clone(&self.database.borrow())
+    }
 }
 
 impl IdbStorage {
@@ -129,7 +136,8 @@ impl IdbStorage {
         drop(ended);
         let last = RefCell::new(last.shared());
         Ok(Self(Rc::new(Inner {
-            database,
+            name: name.to_owned(),
+            database: RefCell::new(Rc::new(database)),
             durability,
             directory: RefCell::new(directory),
             slowness: Cell::default(),
@@ -141,7 +149,7 @@ impl IdbStorage {
 
     /// Closes the database: what is committed afterwards fails.
     pub fn close(&self) {
-        self.0.database.close();
+        self.0.database().close();
     }
 
     /// From here on each commit takes so much longer, as on a disk that is worn out.
@@ -164,7 +172,7 @@ impl IdbStorage {
 
     /// What is promised: strict only where the platform said so, too.
     pub fn durability(&self) -> Durability {
-        if self.0.database.knows_strict() { self.0.durability } else { Durability::Relaxed }
+        if self.0.database().knows_strict() { self.0.durability } else { Durability::Relaxed }
     }
 
     /// Bytes of all files and documents.
@@ -219,7 +227,7 @@ impl Storage for IdbStorage {
         let before = inner.last.borrow().clone();
         async move {
             let _ = before.await;
-            inner.database.check_open()?;
+            inner.database().check_open()?;
             Ok(inner.directory.borrow().list(&prefix))
         }
     }
@@ -233,7 +241,7 @@ fn storage_error(outcome: Outcome, why: &JsValue) -> StorageError {
         None => (String::new(), format!("{why:?}")),
     };
     let kind = match name.as_str() {
-        QUOTA_EXCEEDED => StorageErrorKind::NoSpace,
+        "QuotaExceededError" => StorageErrorKind::NoSpace,
         "AbortError" => StorageErrorKind::Aborted,
         "InvalidStateError" => StorageErrorKind::Gone,
         _ => StorageErrorKind::Broken,

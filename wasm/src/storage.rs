@@ -69,6 +69,13 @@ impl PageStorage {
         matches!(self, Self::Idb(storage) if storage.is_filled())
     }
 
+    /// Has a database closed for a while, in which the browser can tidy up.
+    pub fn rest(&self) {
+        if let Self::Idb(storage) = self {
+            storage.rest();
+        }
+    }
+
     /// What is committed afterwards fails where a database is behind it.
     pub fn close(&self) {
         if let Self::Idb(storage) = self {

@@ -12,7 +12,7 @@ use wasm_bindgen::JsValue;
 use crate::value::{from_js, to_js};
 
 /// Words of our own that a broker in another Worker refuses with.
-const OWN: [&str; 5] = ["cannot-open", "closed", "gone", "in-use", "no-storage"];
+const OWN: [&str; 6] = ["cannot-open", "closed", "gone", "in-use", "no-room", "no-storage"];
 
 /// The fields of the page's `OttlaError`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -76,6 +76,7 @@ impl Refusal {
         let code = match why.kind {
             StorageErrorKind::TimedOut => "in-use",
             StorageErrorKind::Missing => "cannot-open",
+            StorageErrorKind::NoSpace => "no-room",
             _ if why.detail.contains("later version") => "cannot-open",
             _ => "no-storage",
         };
@@ -133,7 +134,7 @@ impl From<ConfigError> for Refusal {
 
 impl From<Fatal> for Refusal {
     fn from(why: Fatal) -> Self {
-        Self::new("cannot-open", why.to_string())
+        Self::new(if why.kind == StorageErrorKind::NoSpace { "no-room" } else { "cannot-open" }, why.to_string())
     }
 }
 

@@ -63,6 +63,8 @@ pub enum Question {
         with_all: bool,
     },
     Suffer(Troubles),
+    /// Its database is closed for a while.
+    Rest,
 }
 
 /// What the page puts a broker through.
@@ -166,6 +168,10 @@ impl Broker {
                 Question::Stop { with_all } => {
                     let how = if with_all { NodeCall::StopWithAll } else { NodeCall::Stop };
                     broker.stop(how).await;
+                    JsValue::UNDEFINED
+                }
+                Question::Rest => {
+                    broker.storage().rest();
                     JsValue::UNDEFINED
                 }
                 Question::Suffer(troubles) => {

@@ -1,6 +1,6 @@
 //! Deleting a topic when the browser takes no write at all.
 //!
-//! Chromium counts the files of its own database, which grow past the quota by far more than any room that could be kept back.
+//! Other clusters of the site, or Chromium's own files, can go past the quota by more than the room that was kept back.
 //! Then not even the decision to delete can be written. A transaction that only deletes is still taken, and its room comes back
 //! once every database was closed for a while. So the logs go first, under brokers that have ended, and the decision follows.
 
@@ -11,14 +11,12 @@ use gloo_timers::future::sleep;
 use ottla_core::{effect::WriteOp, host::Storage, log::layout};
 use ottla_js::error::Refusal;
 
-use super::{Cluster, seat::Seat};
+use super::{Cluster, STARTS_MAX, seat::Seat};
+use crate::idb::REST;
 
-/// Between two looks, and how many there are: longer than a read-only dir waits before it tries again.
+/// Between two looks, and how many there are: longer than the reserve takes to help, and a read-only dir to try again.
 const LOOK: Duration = Duration::from_millis(200);
-const LOOKS: u32 = 40;
-/// Chromium tidies up two seconds after the last database was closed.
-const CLOSED: Duration = Duration::from_secs(3);
-const STARTS_MAX: u32 = 8;
+const LOOKS: u32 = 70;
 /// Of all that is stored a topic has one part in so many at least. For less, brokers that can be read are not ended.
 const SHARE: u64 = 10;
 
@@ -58,7 +56,7 @@ impl Cluster {
         let mut started = Ok(());
         for _ in 0..STARTS_MAX {
             ran.iter().for_each(|seat| seat.end());
-            sleep(CLOSED).await;
+            sleep(REST).await;
             self.0.seats()?;
             ran.iter().for_each(|seat| drop(seat.trouble.replace(Some(Refusal::closed()))));
             started = self.reopen().await;
@@ -83,7 +81,7 @@ impl Cluster {
     }
 }
 
-/// Whether most brokers run, and the browser has no room for them.
+/// Whether the browser has no room for most brokers. One that has ended does not say so (`Seat::figures`).
 async fn is_out_of_room(seats: &[Rc<Seat>]) -> bool {
     let figures = join_all(seats.iter().map(|seat| seat.figures())).await;
     figures.iter().filter(|figures| figures.is_out_of_room()).count() * 2 > seats.len()

@@ -23,7 +23,7 @@ const PATIENCE: Duration = Duration::from_secs(30);
 
 impl Inner {
     pub(super) async fn commit(&self, ops: &[WriteOp], sync: bool) -> Result<(), StorageError> {
-        self.database.check_open()?;
+        self.database().check_open()?;
         let (steps, undo) = self.directory.borrow_mut().plan(ops)?;
         if steps.is_empty() && !sync {
             return Ok(());
@@ -38,7 +38,9 @@ impl Inner {
             self.directory.borrow_mut().undo(undo);
             self.was_filled.set(is_too_much);
             if why.outcome == Outcome::Unknown {
-                self.database.close();
+                self.database().close();
+            } else if why.kind == StorageErrorKind::NoSpace && !is_too_much {
+                self.database().clean_up();
             }
         }
         result
@@ -46,7 +48,7 @@ impl Inner {
 
     async fn write(&self, steps: &[Step<'_>], sync: bool) -> Result<(), StorageError> {
         let durability = if sync { self.durability } else { Durability::Relaxed };
-        let transaction = self.database.write(durability)?;
+        let transaction = self.database().write(durability)?;
         let end = End::of(&transaction);
         let written = async {
             let Err(why) = issue(&transaction, steps).await else {

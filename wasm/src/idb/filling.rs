@@ -31,7 +31,7 @@ impl IdbStorage {
 
     async fn mark(&self, is_unfinished: bool) -> Result<(), StorageError> {
         let failed = |why: JsValue| storage_error(Outcome::Definite, &why);
-        let transaction = self.0.database.write(Durability::Strict)?;
+        let transaction = self.0.database().write(Durability::Strict)?;
         let end = End::of(&transaction);
         let names = transaction.object_store(NAMES).map_err(failed)?;
         let request = match is_unfinished {

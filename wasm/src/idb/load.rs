@@ -10,7 +10,7 @@ use super::{CHUNKS, Inner, event, storage_error};
 
 impl Inner {
     pub(super) async fn load(&self, name: &str, at: u64, len: u64) -> Result<Bytes, StorageError> {
-        self.database.check_open()?;
+        self.database().check_open()?;
         let Some(file) = self.directory.borrow().file(name) else {
             let detail = format!("{name}: there is no such file");
             return Err(StorageError { outcome: Outcome::Definite, kind: StorageErrorKind::Missing, detail });
@@ -20,7 +20,7 @@ impl Inner {
             return Ok(Bytes::new());
         }
         let failed = |why: JsValue| storage_error(Outcome::Definite, &why);
-        let chunks = self.database.read()?.object_store(CHUNKS).map_err(failed)?;
+        let chunks = self.database().read()?.object_store(CHUNKS).map_err(failed)?;
         let up_to = range_of(file.number, 0, Some(at + 1)).map_err(failed)?;
         let first =
             chunks.open_key_cursor_with_range_and_direction(&up_to, IdbCursorDirection::Prev).map_err(failed)?;

@@ -97,6 +97,11 @@ impl Database {
         self.database.close();
     }
 
+    /// Closes the connection, and is not gone by that: another is to take its place.
+    pub(super) fn let_go(&self) {
+        self.database.close();
+    }
+
     pub(super) fn check_open(&self) -> Result<(), StorageError> {
         if self.is_gone.get() { Err(gone("the database was closed")) } else { Ok(()) }
     }
@@ -111,6 +116,14 @@ impl Database {
             self.knows_strict.set(kept.is_ok_and(|kept| kept == word));
         }
         Ok(transaction)
+    }
+
+    /// After want of room Firefox makes the next transaction one of its own kind, which refuses every `put` in the words of a
+    /// closed database. This is that one. Given something to remove, it hands back the room that its files no longer need.
+    pub(super) fn clean_up(&self) {
+        if let Ok(transaction) = self.transaction("readwrite", &JsValue::UNDEFINED) {
+            let _ = transaction.object_store(NAMES).and_then(|names| names.delete(&"".into()));
+        }
     }
 
     /// Whether the last transaction that was asked to be strict was.

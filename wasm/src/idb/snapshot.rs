@@ -38,7 +38,7 @@ impl IdbStorage {
         let failed = |why: JsValue| storage_error(Outcome::Definite, &why);
         let last = self.0.last.borrow().clone();
         let _ = last.await;
-        let transaction = self.0.database.read()?;
+        let transaction = self.0.database().read()?;
         let names = transaction.object_store(NAMES).map_err(failed)?;
         let chunks = transaction.object_store(CHUNKS).map_err(failed)?;
         let (keys, numbers) = (names.get_all_keys().map_err(failed)?, names.get_all().map_err(failed)?);

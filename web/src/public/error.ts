@@ -1,8 +1,8 @@
 /**
  * What every promise of the package is rejected with.
  *
- * `code` is one of 'in-use', 'no-storage', 'read-only', 'cannot-open', 'aborted', 'closed', 'gone', 'exists', 'bad-file',
- * 'full', 'bad-scenario', 'no-offset', 'truncated', 'not-assigned', or Kafka's name of its error, in which case
+ * `code` is one of 'in-use', 'no-storage', 'no-room', 'read-only', 'cannot-open', 'aborted', 'closed', 'gone', 'exists',
+ * 'bad-file', 'full', 'bad-scenario', 'no-offset', 'truncated', 'not-assigned', or Kafka's name of its error, in which case
  * `kafkaCode` is its number.
  */
 export class OttlaError extends Error {

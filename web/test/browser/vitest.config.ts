@@ -8,8 +8,8 @@ const ALL = readdirSync(HERE)
   .filter(file => file.endsWith(ENDING))
   .map(file => file.slice(0, -ENDING.length));
 
-/** It needs both browsers, which the run for Firefox has. */
-const ACROSS = 'share-link';
+/** They need Firefox, or both browsers, which the run for Firefox has. */
+const WITH_FIREFOX = ['firefox-quota', 'share-link'];
 /** What Firefox does in its own way (storage, Workers, the keyboard, the security policy), and a visit from end to end. */
 const SMOKE = ['code', 'durability', 'journey', 'kafkajs', 'offline', 'rare', 'refusals', 'storage', 'workers'];
 
@@ -17,8 +17,8 @@ const SMOKE = ['code', 'durability', 'journey', 'kafkajs', 'offline', 'rare', 'r
 const isForEach = (name: string) => readFileSync(new URL(name + ENDING, HERE), 'utf8').includes('.each(BROWSERS)');
 
 function chosen({ OTTLA_BROWSER: browser, OTTLA_VERIFY: effort }: NodeJS.ProcessEnv): string[] {
-  if (browser === 'chromium') return ALL.filter(name => name !== ACROSS);
-  if (browser === 'firefox') return [ACROSS, ...(effort === 'plain' ? SMOKE : ALL.filter(isForEach))];
+  if (browser === 'chromium') return ALL.filter(name => !WITH_FIREFOX.includes(name));
+  if (browser === 'firefox') return [...WITH_FIREFOX, ...(effort === 'plain' ? SMOKE : ALL.filter(isForEach))];
   return ALL;
 }
 

@@ -21,7 +21,7 @@ export class LifeScreen extends Screen {
         return html`<section class="card alarm" aria-labelledby="life-title">
           <h2 id="life-title">${text('life.failed')}</h2>
           <p>${failureWords(life.failure)}</p>
-          ${this.#startButtons(life.failure.code === 'cannot-open')}
+          ${this.#startButtons(['cannot-open', 'no-room'].includes(life.failure.code))}
         </section>`;
       case 'ended':
         return html`<section class="card alarm" aria-labelledby="life-title">

@@ -6,7 +6,7 @@ import type { Browser } from './chromium.js';
 import { Tab, type Driver } from './tab.js';
 
 /** Firefox over BiDi: Playwright cannot drive a stock one. */
-export async function startFirefox(): Promise<Browser> {
+export async function startFirefox(preferences: Record<string, unknown> = {}): Promise<Browser> {
   const profile = mkdtempSync(join(tmpdir(), 'ottla-firefox-'));
   const downloads = mkdtempSync(join(tmpdir(), 'ottla-downloads-'));
   const browser = await launch({
@@ -19,6 +19,7 @@ export async function startFirefox(): Promise<Browser> {
       'browser.download.folderList': 2,
       'browser.download.dir': downloads,
       'browser.download.always_ask_before_handling_new_types': false,
+      ...preferences,
     },
   });
   return {

@@ -1,0 +1,33 @@
+/** W01 under Firefox's own quota, which it answers in ways that no test's stand-in had thought of. */
+
+import { expect, test } from 'vitest';
+import { PAGE } from './drive/built.js';
+import { startFirefox } from './drive/firefox.js';
+import { eachTab } from './drive/site.js';
+import type { Tab } from './drive/tab.js';
+import { PRELUDE } from './page/prelude.js';
+
+/** Kilobytes for all sites, of which one gets ten megabytes. */
+const startSmall = () => startFirefox({ 'dom.quotaManager.temporaryStorage.fixedLimit': 40 * 1024 });
+
+let tab: Tab;
+
+eachTab(PAGE, startSmall, async (opened, { origin }) => {
+  tab = opened;
+  await tab.open(`${origin}/`);
+});
+
+test('a full cluster takes records again once retention was lowered, and has lost none', async () => {
+  const found = await tab.look<object>(`${PRELUDE}
+    for (const name of ['t', 'large']) await first.createTopic({ name, partitions: 1 });
+    await send(first, 0, 5);
+    const noise = () => ({ value: crypto.getRandomValues(new Uint8Array(60_000)) });
+    const large = () => first.produce({ topic: 'large', partition: 0, records: [noise(), noise(), noise()] });
+    let refused;
+    while ((refused = await refusal(large())) === 'nothing');
+    await first.alterConfigs('large', { 'retention.ms': '1' });
+    while ((await first.status()).state !== 'online') await rest(100);
+    await send(first, 0, 5);
+    return { refused, missing: await missing(first) };`);
+  expect(found).toEqual({ refused: 'KAFKA_STORAGE_ERROR', missing: [] });
+});
