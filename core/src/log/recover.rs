@@ -296,7 +296,7 @@ impl Recovery {
             && let Some((dir, _)) = files.iter().find(|(_, found)| has_records(found))
         {
             let why = "holds records, but the catalog of topics is missing".to_owned();
-            return Err(Fatal::new(&dir, why));
+            return Err(Fatal::new(dir, why));
         }
         let paths = |(dir, found): (Arc<str>, SortedMap<LogFile, u64>)| {
             found.into_keys().map(move |file| layout::path(&dir, file)).collect::<Vec<_>>()

@@ -120,6 +120,6 @@ fn without_both_offset_checkpoints_nothing_is_removed() {
     let mut world = follower.world;
     [layout::LOG_STARTS, layout::RECOVERY_POINTS].into_iter().for_each(|document| world.disk.lose(document));
     let before = world.disk.names();
-    let refused = world.open(|_| listed()).expect("power stays on").err().expect("where it begins is not known");
+    let refused = world.open(|_| listed()).expect("power stays on").expect_err("where it begins is not known");
     assert_eq!((refused.why, world.disk.names()), (format!("begins at {start} instead of 0"), before));
 }
