@@ -48,6 +48,10 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
     expect(await tab.text('.topics tr:has([aria-current]) td')).toMatch(/^≥\s3$/);
     expect(await violations(tab)).toEqual([]);
     await tab.screenshot('leaderless-topics');
+    await tab.show('log');
+    await tab.has('.log-segments [data-partition="0"] .pieces');
+    expect(await tab.text('.log-segments [data-partition="1"]')).toContain('Not known');
+    expect(await tab.look(`return root.querySelectorAll('.log-segments .pieces').length`)).toBe(2);
   });
 
   test('nor is it known how far a group is behind', async () => {

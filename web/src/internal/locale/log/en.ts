@@ -1,6 +1,7 @@
 /** Sentences of the log screen. */
 export const logEn = {
   'segments.words': 'Each log is cut into segments, oldest first. New records go into the last one.',
+  'segments.unknown': 'Not known: no broker that runs has this log.',
   'segments.older': { one: '{count} older segment, then', other: '{count} older segments, then' },
   'segments.sealed': 'from offset {offset}: {size},',
   'segments.active': 'from offset {offset}: {size}, and growing.',

@@ -3,6 +3,7 @@ import type { logEn } from './en.js';
 
 export const logZhHans: Record<keyof typeof logEn, Message> = {
   'segments.words': '每个日志分成若干段，从旧到新。新消息写入最后一段。',
+  'segments.unknown': '未知：运行中的 Broker 都没有这个日志。',
   'segments.older': '更早的 {count} 段，然后是',
   'segments.sealed': '从位移 {offset} 开始：{size}，',
   'segments.active': '从位移 {offset} 开始：{size}，仍在增长。',

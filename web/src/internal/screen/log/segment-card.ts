@@ -3,6 +3,7 @@
 import { html, nothing, svg } from 'lit';
 import type { Partition, Segment } from '../../../public/types.js';
 import { number, size } from '../../format.js';
+import { isKnown } from '../../known.js';
 import { text } from '../../locale.js';
 import { Screen } from '../screen.js';
 import { indexes } from './indexes.js';
@@ -30,6 +31,11 @@ export class SegmentCard extends Screen {
   }
 
   #log({ id, name }: { id: string; name: string }, partition: Partition) {
+    if (!isKnown(partition))
+      return html`<li data-partition=${partition.partition}>
+        <code>${name}-${partition.partition}</code>
+        <p class="quiet-words">${text('segments.unknown')}</p>
+      </li>`;
     const { leader, newestSegments, segments, highWatermark, lastStableOffset } = partition;
     const left = this.session.live.modelOf(leader)?.compactions.get(`${id}-${partition.partition}`);
     const older = segments - newestSegments.length;
