@@ -136,6 +136,22 @@ describe('under the next topic nothing is left', () => {
     expect(await tab.look(`return root.querySelector('.records [name=from]').value`)).toBe('newest');
   });
 
+  test('of a deletion that takes long, which is shown until it ends', async () => {
+    await tab.look(`page.cluster.deleteTopic = () => new Promise((_, refuse) => (globalThis.refuse = refuse))`);
+    await tab.show('topics');
+    await tab.click('#delete-topic');
+    await tab.click('dialog button.danger');
+    await tab.has('.topic-head label progress');
+    await tab.click('button.topic', 'next');
+    await tab.has('#topic-title', 'next');
+    expect(await count('.topic-head progress')).toBe(0);
+    await tab.click('button.topic', 'first');
+    await tab.has('.topic-head label progress');
+    await tab.look(`refuse({ code: 'REQUEST_TIMED_OUT' })`);
+    await tab.has('.topic-head .failure');
+    expect(await count('.topic-head progress')).toBe(0);
+  });
+
   test('of what was refused', async () => {
     await tab.look(`page.cluster.failing.set('deleteTopic', { code: 'REQUEST_TIMED_OUT' })`);
     await tab.show('topics');
