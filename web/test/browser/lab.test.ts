@@ -187,6 +187,25 @@ describe('time', () => {
     expect(await now()).toBe('62.500000 s');
   });
 
+  test('the slider stands where the world does when its way is called off', async () => {
+    await openSeed('42');
+    await tab.look(
+      `const lab = labDoor.opened[0];
+       const { seek, step } = lab;
+       lab.seek = async at => {
+         await seek.call(lab, at / 4);
+         await new Promise(end => (lab.step = count => (end(), step.call(lab, count))));
+         return lab.state();
+       };
+       root.querySelector('#slider').focus();`,
+    );
+    await tab.driver.press('End');
+    await at('15.000000 s');
+    await tab.click('#stop-here');
+    await tab.has('.lab-state', 'Paused');
+    expect(await tab.look(`return root.querySelector('#slider').value`)).toBe('15000000');
+  });
+
   test('a long way shows how far it is, and can be called off', async () => {
     await openSeed('42');
     await tab.look(

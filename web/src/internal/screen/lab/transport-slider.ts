@@ -14,6 +14,8 @@ const LEAP = 5_000_000;
 export class TransportSlider extends LabScreen {
   /** Where it is dragged to: the world follows as fast as it can. */
   #wanted: number | undefined;
+  /** The newest way that it asked for. */
+  #way: Promise<unknown> | undefined;
 
   override render() {
     const { branch } = this;
@@ -52,8 +54,10 @@ export class TransportSlider extends LabScreen {
     this.#wanted = Math.min(branch.length, Math.max(0, at));
     const way = branch.seek(this.#wanted);
     void tell(lab, branch, way);
-    void way.then(stop => {
-      if (stop === 'superseded') return;
+    this.#way = way;
+    void way.then(() => {
+      // Also when another control has taken over: the world does not get there then.
+      if (way !== this.#way) return;
       this.#wanted = undefined;
       this.requestUpdate();
     });
