@@ -337,6 +337,18 @@ test('a fork goes its own way beside the original, and the two are compared', as
   await tab.until('one course', `return root.querySelector('.branches') === null`);
 });
 
+test('what was aimed at and done in one world is not left over in the next', async () => {
+  await openLab(await writeLink('ottla 1\nseed 42\nbrokers 3\n'));
+  await tab.choose('.break [name=broker]', '3');
+  await tab.click('#break-kill');
+  await tab.has('.break .done', 'kill 3');
+  await tab.fill('[name=seed]', '5');
+  await tab.driver.press('Enter');
+  await tab.has('.lab-state', 'Seed 5');
+  expect(await tab.text('#line-kill')).toBe('kill 1 for 2s');
+  expect(await tab.text('.break')).not.toContain('Done at');
+});
+
 const HOSTILE = ['<img/src=x/onerror=window.hit=1>', 'left\u202eright\u2066\u200b', '${window.hit=1}'];
 
 test('hostile text is shown and does nothing, wherever it comes from', async () => {

@@ -18,6 +18,17 @@ export class BreakForm extends LabScreen {
   #isBusy = false;
   #failure: Failure | undefined;
   #done: { line: string; at: number } | undefined;
+  /** Where all this was chosen and done. */
+  #of: Branch | undefined;
+
+  override willUpdate(): void {
+    super.willUpdate();
+    if (this.#of === this.branch) return;
+    this.#of = this.branch;
+    this.#failure = this.#done = undefined;
+    // Another world may have fewer.
+    if (!this.branch?.state.brokers.some(({ id }) => id === this.#broker)) this.#broker = 1;
+  }
 
   override render() {
     const { branch } = this;
