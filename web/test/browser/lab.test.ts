@@ -349,6 +349,33 @@ test('what was aimed at and done in one world is not left over in the next', asy
   expect(await tab.text('.break')).not.toContain('Done at');
 });
 
+test('the focus is not lost with a button that has done its work', async () => {
+  async function pressed(button: string, until: string, words?: string): Promise<string> {
+    await tab.look('root.querySelector(of).focus()', button);
+    await tab.driver.press('Enter');
+    await tab.has(until, words);
+    // The browser takes the focus from what is disabled when it draws.
+    return tab.look(
+      `for (const _ of [1, 2]) await new Promise(requestAnimationFrame);
+       return root.activeElement?.id ?? 'nowhere';`,
+    );
+  }
+  await openSeed('42');
+  await tab.look(
+    `const lab = labDoor.opened[0];
+     const { command } = lab;
+     lab.command = line => new Promise(later => setTimeout(later, 100)).then(() => command.call(lab, line));`,
+  );
+  expect([
+    await pressed('#transport-end', '.lab-state', 'Over'),
+    await pressed('#transport-start', '#transport-start:disabled'),
+    await pressed('#break-kill', '.break .done'),
+    await pressed('#fork', '.branches'),
+    await pressed('#back-to-original', '[data-branch="0"][data-shown]'),
+    await pressed('[data-branch="1"] button:last-child', 'main:not(:has(.branches))'),
+  ]).toEqual(['slider', 'slider', 'break-kill', 'fork', 'branches-title', 'slider']);
+});
+
 const HOSTILE = ['<img/src=x/onerror=window.hit=1>', 'left\u202eright\u2066\u200b', '${window.hit=1}'];
 
 test('hostile text is shown and does nothing, wherever it comes from', async () => {

@@ -67,7 +67,7 @@ export class BreakForm extends LabScreen {
 
   /** Nothing happens any more in a world that is over. */
   get #isStill(): boolean {
-    return this.#isBusy || this.branch!.isOver;
+    return this.branch!.isOver;
   }
 
   /** Everybody that the broker has a link with. */

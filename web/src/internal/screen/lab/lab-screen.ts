@@ -4,6 +4,7 @@ import { Part } from '../part.js';
 import type { Changing } from '../../changing.js';
 import type { Branch } from '../../lab/branch.js';
 import type { LabSession } from '../../lab/session.js';
+import { holdFocus } from './focus.js';
 
 export abstract class LabScreen extends Part {
   static override properties = { lab: { attribute: false } };
@@ -26,6 +27,12 @@ export abstract class LabScreen extends Part {
     this.#unwatch();
     this.#watched = this.lab.current;
     this.#unwatch = this.#watched?.watch(() => this.requestUpdate()) ?? (() => {});
+  }
+
+  override update(changed: Map<PropertyKey, unknown>): void {
+    const giveBack = holdFocus(this);
+    super.update(changed);
+    giveBack?.();
   }
 
   override disconnectedCallback(): void {
