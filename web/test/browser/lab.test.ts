@@ -376,6 +376,16 @@ test('the focus is not lost with a button that has done its work', async () => {
   ]).toEqual(['slider', 'slider', 'break-kill', 'fork', 'branches-title', 'slider']);
 });
 
+test('what the map cannot have done is told', async () => {
+  await openLab(await writeLink('ottla 1\nseed 42\nbrokers 3\n'));
+  await tab.has('.member');
+  await tab.look(
+    `labDoor.opened[0].command = () => Promise.reject({ code: 'closed', detail: 'the engine has ended' })`,
+  );
+  await tab.click('.member .danger');
+  await tab.has('.notice', 'the engine has ended');
+});
+
 const HOSTILE = ['<img/src=x/onerror=window.hit=1>', 'left\u202eright\u2066\u200b', '${window.hit=1}'];
 
 test('hostile text is shown and does nothing, wherever it comes from', async () => {

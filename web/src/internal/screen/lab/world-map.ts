@@ -1,6 +1,7 @@
 /** The world's brokers as the live page shows its own, where there are several. */
 
 import { html, nothing } from 'lit';
+import { failureOf } from '../../failure.js';
 import { topicNames } from '../../lab/happened.js';
 import { text } from '../../locale.js';
 import type { LabBroker } from '../../../public/types.js';
@@ -34,8 +35,12 @@ export class WorldMap extends LabScreen {
   readonly #links = new LinkDrag(
     this,
     (from, to) => text('break.link', { from, to }),
-    (from, to) => this.branch?.command(`cut broker-${from}<>broker-${to} for ${DOWN}`),
+    (from, to) => this.#command(`cut broker-${from}<>broker-${to} for ${DOWN}`),
   );
+
+  #command(line: string): void {
+    this.branch?.command(line).catch(error => this.lab.notices.failed(failureOf(error)));
+  }
 
   #kill({ id, state }: LabBroker) {
     if (state === 'down') return nothing;
@@ -45,7 +50,7 @@ export class WorldMap extends LabScreen {
       title=${line}
       aria-label=${text('cluster.kill.broker', { broker: id })}
       ?disabled=${this.branch!.isOver}
-      @click=${() => this.branch?.command(line)}
+      @click=${() => this.#command(line)}
     >
       ${text('cluster.kill')}
     </button>`;
