@@ -139,3 +139,20 @@ test('the link is to what happened, and opens as that', async () => {
   await other.current!.runToEnd();
   expect(other.current!.faults.at(-1)).toMatchObject({ command: 'kill 1 for 2s' });
 });
+
+test('forks that are asked for at once are bounded too', async () => {
+  const { lab } = session();
+  await lab.openSeed('42');
+  await Promise.all(Array.from({ length: BRANCHES_MAX + 3 }, () => lab.fork()));
+  expect(lab.branches).toHaveLength(BRANCHES_MAX);
+});
+
+test('a fork of a world that has given way meanwhile is let go', async () => {
+  const { lab, door } = session();
+  await lab.openSeed('1');
+  const fork = await door.opened[0]!.fork();
+  door.opened[0]!.fork = () => lab.openSeed('2').then(() => fork);
+  await lab.fork();
+  expect(lab.branches.map(({ state }) => state.seed)).toEqual(['2']);
+  expect(fork.isClosed).toBe(true);
+});

@@ -78,6 +78,8 @@ export class LabSession extends Changing {
       const lab = await from.lab.fork();
       const origin = { number: ++this.#forks, from: { number: from.origin.number, at: from.state.now } };
       const branch = await Branch.of(lab, origin, from.recordedEnd);
+      // Meanwhile another world may have been opened, or the last place taken.
+      if (!this.branches.includes(from) || this.branches.length >= BRANCHES_MAX) return await branch.close();
       branch.speed = from.speed;
       this.branches = [...this.branches, branch];
       this.show(branch);
