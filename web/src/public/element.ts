@@ -164,7 +164,8 @@ export class OttlaPlayground extends LitElement {
   #onLabChanged(): void {
     this.requestUpdate();
     const { address } = this;
-    if (address === this.#labAddress) return;
+    // While a world is opening, the Lab's address is still that of the one before.
+    if (address === this.#labAddress || this.#lab?.session.isOpening) return;
     this.#labAddress = address;
     this.#tellAddress(true);
   }

@@ -56,6 +56,19 @@ describe('the two homes', () => {
     expect(await tab.look(`return root.querySelector('.homes [aria-current=page]').textContent`)).toBe('Lab');
   });
 
+  test('the way back to a world adds nothing to the history', async () => {
+    await openSeed('1');
+    await tab.fill('[name=seed]', '2');
+    await tab.driver.press('Enter');
+    await tab.has('.lab-state', 'Seed 2');
+    await tab.click('.homes a', 'Lessons');
+    await tab.has('.lessons');
+    await tab.look('history.go(-2)');
+    await tab.has('.about', 'Seed 1');
+    await tab.look('history.go(2)');
+    await tab.has('.lessons');
+  });
+
   test('the live home does not load the Lab', async () => {
     await tab.open(`${site.origin}/`);
     await tab.has('.cluster-state', 'Cluster running');

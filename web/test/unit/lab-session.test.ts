@@ -156,3 +156,14 @@ test('a fork of a world that has given way meanwhile is let go', async () => {
   expect(lab.branches.map(({ state }) => state.seed)).toEqual(['2']);
   expect(fork.isClosed).toBe(true);
 });
+
+test('who comes back to the address of what is open stays with it', async () => {
+  const { lab } = session();
+  await lab.openSeed('1');
+  const { address } = lab;
+  await Promise.all([lab.openAddress(await writeLink(TEXT)), lab.openAddress(address)]);
+  expect([lab.current?.state.seed, lab.address, lab.isOpening]).toEqual(['1', address, false]);
+  await lab.openAddress('#s=1.AAAA');
+  await lab.openAddress(address);
+  expect(lab.failure).toBeUndefined();
+});

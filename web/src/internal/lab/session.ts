@@ -35,10 +35,10 @@ export class LabSession extends Changing {
     super();
   }
 
-  /** What an address's hash says; the Lab's own last address changes nothing. */
+  /** What an address's hash says; the Lab's own last address opens nothing, and calls off what is opening. */
   async openAddress(hash: string): Promise<void> {
-    if (hash === this.address) return;
-    await this.#open(async () => ({ text: await readLink(hash), address: hash }));
+    const isOpen = hash === this.address;
+    await this.#open(async () => ({ text: isOpen ? undefined : await readLink(hash), address: hash }));
   }
 
   async openFile(file: Blob): Promise<void> {
