@@ -132,6 +132,17 @@ describe('a command', () => {
     expect(await branch.lab.journal()).toContain('at 5s kill 1 for 2s');
   });
 
+  test('takes a chosen event with that future, and leaves one of the past', async () => {
+    const { branch } = await opened();
+    await branch.seek(5 * SECOND);
+    branch.choose(branch.events.at(-1));
+    await branch.command('heal');
+    expect(branch.chosen).toBeDefined();
+    await branch.seek(SECOND);
+    await branch.command('kill 1 for 2s');
+    expect(branch.chosen).toBeUndefined();
+  });
+
   test('that is refused changes nothing', async () => {
     const { branch } = await opened();
     await branch.seek(5 * SECOND);

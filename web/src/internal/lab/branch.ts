@@ -168,10 +168,13 @@ export class Branch extends Changing {
   /** What happens now, as a script says it. The future that was known is gone. Throws what the engine refuses. */
   async command(lines: string): Promise<void> {
     const wasPlaying = this.activity.kind === 'playing';
+    const last = this.events.at(-1)?.number ?? -1;
     this.#turn++;
     try {
       this.state = await this.lab.command(lines);
       this.recordedEnd = Math.min(this.recordedEnd, this.state.end);
+      // Its number will be another event's.
+      if (this.chosen && this.chosen.number > last) this.chosen = undefined;
     } finally {
       this.activity = { kind: 'still' };
       await this.#look();
