@@ -91,6 +91,11 @@ describe('opening', () => {
     await tab.has('.lab-state', 'Seed 42');
   });
 
+  test('a seed may be typed in full-width digits, or pasted with a blank', async () => {
+    await openSeed('４２ ');
+    await tab.has('.lab-state', 'Seed 42');
+  });
+
   const BAD: [string, () => Promise<string>, string][] = [
     ['a damaged link', async () => '#s=1.AAAA', 'damaged or was cut short'],
     ['a link of a later version', async () => '#s=7.AAAA', 'later version'],

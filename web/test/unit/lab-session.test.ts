@@ -43,6 +43,8 @@ test('a file that was written on Windows has the same address', async () => {
   await lab.openSeed('1');
   await lab.openFile(new Blob([TEXT.replaceAll('\n', '\r\n')]));
   expect(lab.address).toBe(address);
+  await lab.openFile(new Blob([`\ufeff${TEXT}`]));
+  expect(lab.address).toBe(address);
 });
 
 test('what takes its place closes what was open', async () => {

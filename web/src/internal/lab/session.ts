@@ -139,7 +139,8 @@ export class LabSession extends Changing {
     try {
       const { text: written, address } = await read();
       if (written === undefined || turn !== this.#turn) return;
-      const text = written.replaceAll('\r\n', '\n');
+      // As editors on Windows save it.
+      const text = written.replace(/^\ufeff/, '').replaceAll('\r\n', '\n');
       const link = address ?? (await writeLink(text));
       const branch = await Branch.of(await this.door.open(text), { number: 0 });
       if (turn !== this.#turn) return void branch.close();

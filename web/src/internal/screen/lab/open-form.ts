@@ -41,7 +41,7 @@ export class OpenForm extends LabScreen {
               <input
                 name="seed"
                 inputmode="numeric"
-                pattern="[0-9]{1,20}"
+                pattern="\\s*[0-9０-９]{1,20}\\s*"
                 required
                 autocomplete="off"
                 aria-describedby=${failure ? 'open-failure' : nothing}
