@@ -1,5 +1,6 @@
 /** Every lesson in the real engine, without a page: each step is done by what its button does, and not before. */
 
+import { readFileSync } from 'node:fs';
 import { beforeAll, expect, test } from 'vitest';
 import type { LabDoor } from '../../src/internal/lab.js';
 import { Branch } from '../../src/internal/lab/branch.js';
@@ -28,6 +29,29 @@ test.each(LESSONS.map((lesson, index) => [lesson.id, index + 1] as const))('%s',
   }
   expect(isFinished).toBe(true);
   await expect(await branch.lab.journal()).toMatchFileSnapshot(`../../../tests/lessons/${lesson.id}.txt`);
+  await branch.close();
+});
+
+async function courseOf(id: string): Promise<Course> {
+  const lesson = LESSONS.find(lesson => lesson.id === id)!;
+  return new Course(lesson, 1, await Branch.of(await door.open(lesson.world), { number: 0 }), () => {});
+}
+
+test.each(['log', 'acks'])('%s comes to the same end though time is turned back before each step', async id => {
+  const course = await courseOf(id);
+  const { lesson, branch } = course;
+  await course.begin();
+  course.choose(lesson.question.right);
+  for (const index of lesson.steps.keys()) {
+    await branch.seek(lesson.from * 1_000_000);
+    await new Promise(looked => setTimeout(looked));
+    expect(course.done).toBe(index);
+    await course.do();
+  }
+  expect(course.isFinished).toBe(true);
+  expect(await branch.lab.journal()).toBe(
+    readFileSync(new URL(`../../../tests/lessons/${id}.txt`, import.meta.url), 'utf8'),
+  );
   await branch.close();
 });
 

@@ -2,7 +2,7 @@
  * One lesson under way: which steps the world has come through, and what was foretold.
  *
  * A step is done when the engine shows it, whoever brought it about: by its button, by another part of the Lab, or by time.
- * What is done stays done when time is turned back.
+ * What is done stays done when time is turned back, and the next step goes on from where that ended.
  */
 
 import { Changing } from '../changing.js';
@@ -35,6 +35,8 @@ export class Course extends Changing {
 
   /** Of the last event before the step that is next. */
   #since = -1;
+  /** The moment at which the step that is next begins. */
+  #from = 0;
   #lookedAt = -1;
   #isLooking = false;
   readonly #unwatch: () => void;
@@ -72,6 +74,7 @@ export class Course extends Changing {
     await this.branch.seek(this.lesson.from * SECOND);
     const seen = await this.#see();
     this.#since = seen.events.at(-1)?.number ?? -1;
+    this.#from = this.lesson.from * SECOND;
     this.isBusy = false;
     this.changed();
   }
@@ -90,6 +93,8 @@ export class Course extends Changing {
     this.changed();
     try {
       await branch.pause();
+      // A command in the past would cut off the steps that are done.
+      if (branch.state.now < this.#from && (await branch.seek(this.#from)) !== 'there') return;
       if (step.lines) {
         await branch.seek(Math.ceil(branch.state.now / BEAT) * BEAT);
         await branch.command(step.lines);
@@ -117,7 +122,7 @@ export class Course extends Changing {
     try {
       const seen = await this.#see();
       const { step } = this;
-      if (step?.isDone(seen)) this.#finish(seen);
+      if (seen.state.now >= this.#from && step?.isDone(seen)) this.#finish(seen);
     } finally {
       this.#isLooking = false;
       this.changed();
@@ -128,6 +133,7 @@ export class Course extends Changing {
     const { question } = this.lesson;
     if (this.done === question.before) this.proof = question.shows(seen);
     this.done++;
+    this.#from = seen.state.now;
     this.#since = seen.events.at(-1)?.number ?? this.#since;
     if (this.isFinished) this.onFinished();
   }
