@@ -55,6 +55,15 @@ test.each(['log', 'acks'])('%s comes to the same end though time is turned back 
   await branch.close();
 });
 
+test('a lesson whose world is closed while it gets ready, or in a step, has nothing to complain of', async () => {
+  const early = await courseOf('log');
+  await Promise.all([early.begin(), early.branch.close()]);
+  const late = await courseOf('log');
+  await late.begin();
+  await Promise.all([late.do(), late.branch.close()]);
+  expect(late.done).toBe(0);
+});
+
 function show({ branch, logs, proof, told }: Course): string {
   const names = new Map(branch.state.topics.map(({ id, name }) => [id, name]));
   const partitions = branch.state.brokers.flatMap(({ id, state, partitions }) => [

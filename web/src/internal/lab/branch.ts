@@ -51,6 +51,7 @@ export class Branch extends Changing {
   /** Kept although the list has moved on. */
   chosen: LabEvent | undefined;
   failure: Failure | undefined;
+  isClosed = false;
   /** Raised by whatever moves time. */
   #turn = 0;
 
@@ -183,6 +184,7 @@ export class Branch extends Changing {
   }
 
   async close(): Promise<void> {
+    this.isClosed = true;
     this.#turn++;
     await this.lab.close().catch(() => undefined);
   }

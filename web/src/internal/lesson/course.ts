@@ -72,6 +72,7 @@ export class Course extends Changing {
   /** Goes to where the world is ready. */
   async begin(): Promise<void> {
     await this.branch.seek(this.lesson.from * SECOND);
+    if (this.branch.isClosed) return;
     const seen = await this.#see();
     this.#since = seen.events.at(-1)?.number ?? -1;
     this.#from = this.lesson.from * SECOND;
@@ -102,6 +103,9 @@ export class Course extends Changing {
       const { now } = branch.state;
       if (typeof step.then === 'number') await branch.seek(now + step.then * SECOND);
       else await branch.runTo(step.then, now + PATIENCE);
+    } catch (error) {
+      // Another world has taken its place.
+      if (!branch.isClosed) throw error;
     } finally {
       this.isBusy = false;
       await this.#judge();
@@ -118,6 +122,7 @@ export class Course extends Changing {
   }
 
   async #judge(): Promise<void> {
+    if (this.branch.isClosed) return;
     this.#isLooking = true;
     try {
       const seen = await this.#see();
