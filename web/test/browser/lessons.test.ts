@@ -128,6 +128,25 @@ test('what is done by hand counts as well, and nothing counts before it is done'
   await tab.until('the beginning', `return root.querySelectorAll('.steps > [data-done]').length === 0`);
 });
 
+test('after an engine that stopped, the lesson is opened again with its world', async () => {
+  await open(1, 'en');
+  await tab.click('#lesson-do:not(:disabled)');
+  await tab.has('.steps > [data-done]');
+  await tab.look(
+    `const { step } = ottla.Lab.prototype;
+     ottla.Lab.prototype.step = async () => {
+       ottla.Lab.prototype.step = step;
+       throw { code: 'closed' };
+     };`,
+  );
+  await tab.click('#transport-step');
+  await tab.click('.banner.alarm button');
+  await tab.has('main:not(:has(.banner.alarm)) #lesson-do:not(:disabled)');
+  expect(await done()).toBe(0);
+  await tab.click('#lesson-do');
+  await tab.has('.steps > [data-done]');
+});
+
 describe('as it looks', () => {
   for (const language of LANGUAGES)
     test(`on a phone, light and dark: ${language}`, async () => {

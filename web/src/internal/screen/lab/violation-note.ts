@@ -7,6 +7,10 @@ import { failureWords, shownText } from '../fragments.js';
 import { LabScreen } from './lab-screen.js';
 
 export class ViolationNote extends LabScreen {
+  static override properties = { ...LabScreen.properties, reopen: { attribute: false } };
+  /** Where more than the world has to begin again. */
+  declare reopen: (() => void) | undefined;
+
   override render() {
     const { branch } = this;
     if (!branch) return nothing;
@@ -14,7 +18,7 @@ export class ViolationNote extends LabScreen {
       return html`<section class="banner alarm" aria-labelledby="violation-title">
         <h2 id="violation-title">${text('violation.failed')}</h2>
         <p>${failureWords(branch.failure)}</p>
-        <p class="buttons"><button @click=${() => this.lab.reopen()}>${text('violation.reopen')}</button></p>
+        <p class="buttons"><button @click=${this.reopen ?? (() => this.lab.reopen())}>${text('violation.reopen')}</button></p>
       </section>`;
     const { violation } = branch.state;
     if (!violation) return nothing;

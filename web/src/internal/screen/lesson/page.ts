@@ -36,7 +36,7 @@ export function lessonPage(lessons: Lessons): TemplateResult {
         }
         ${course.lesson.isOfRequests ? html`<ottla-request-times .course=${course}></ottla-request-times>` : nothing}
         <ottla-client-list .course=${course}></ottla-client-list>
-        <ottla-violation-note .lab=${lab}></ottla-violation-note>
+        <ottla-violation-note .lab=${lab} .reopen=${() => lessons.open(course.number)}></ottla-violation-note>
         <p class="quiet-words">${text('lesson.closer')}</p>
         <ottla-transport .lab=${lab} .isBeside=${true}></ottla-transport>
         <ottla-event-list .lab=${lab}></ottla-event-list>
