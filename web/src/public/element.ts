@@ -58,7 +58,7 @@ export class OttlaPlayground extends LitElement {
 
   /** What is shown, in the reader's language: for the title of the page around the element. */
   get heading(): string {
-    return text(this.#home === 'lab' ? 'home.lab' : `screen.${this.#screen}`);
+    return text(this.#home === 'live' ? `screen.${this.#screen}` : `home.${this.#home}`);
   }
 
   /**

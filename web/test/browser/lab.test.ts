@@ -69,6 +69,14 @@ describe('the two homes', () => {
     await tab.has('.lessons');
   });
 
+  test('the lessons have their own title, and do not tell what the Lab refused', async () => {
+    await openLab('#s=1.AAAA');
+    await tab.has('#open-failure');
+    await tab.click('.homes a', 'Lessons');
+    await tab.has('.lessons');
+    expect(await tab.look(`return [page.heading, root.querySelectorAll('.failure').length]`)).toEqual(['Lessons', 0]);
+  });
+
   test('the live home does not load the Lab', async () => {
     await tab.open(`${site.origin}/`);
     await tab.has('.cluster-state', 'Cluster running');

@@ -21,12 +21,14 @@ export class LessonList extends Part {
     const { finished, lab, address } = this.lessons;
     if (lab.isOpening || (address !== '#lessons' && !lab.failure))
       return html`<p class="empty">${text('lesson.opening')}</p>`;
+    // With no lesson asked for, it is of something that the Lab was to open.
+    const failure = address === '#lessons' ? undefined : lab.failure;
     const next = LESSONS.findIndex((_, index) => !finished.has(index + 1)) + 1;
     return html`
       <section class="card lessons" aria-labelledby="lessons-title">
         <h2 id="lessons-title" tabindex="-1">${text('lesson.list')}</h2>
         <p class="lead">${text('lesson.lead')}</p>
-        ${lab.failure ? html`<p class="failure">${failureWords(lab.failure)}</p>` : nothing}
+        ${failure ? html`<p class="failure">${failureWords(failure)}</p>` : nothing}
         <ol>
           ${LESSONS.map((lesson, index) => {
             const number = index + 1;
