@@ -8,6 +8,7 @@ import { pipeOf } from '../../src/internal/console/pipe.js';
 import { COMMANDS } from '../../src/internal/console/run.js';
 import { consoleEn } from '../../src/internal/locale/console/en.js';
 import type { Received } from '../../src/public/client/consumer.js';
+import { tell } from '../console/tell.js';
 
 const words = (line: string) => wordsOf(line).map(({ text }) => text);
 
@@ -33,6 +34,23 @@ describe('a line', () => {
     expect(piped('kcat -t "a|b"')).toEqual({ words: ['kcat', '-t', 'a|b'] });
     for (const line of ['ls | kcat', 'seq x | kcat', 'echo a | kcat | kcat']) expect(piped(line)).toBeUndefined();
   });
+});
+
+test.each([
+  ['kafka-consumer-groups --delete --group g --topic t', 'does not support topic-specific offset deletion'],
+  ['kafka-consumer-groups --delete --group g --all-groups', `"[group]" can't be used with option "[all-groups]"`],
+  ['kafka-consumer-groups --reset-offsets --group g --all-groups --all-topics --to-latest --execute', '"[all-groups]"'],
+  ['kafka-topics --delete --topic t --partitions 2', `"[partitions]" can't be used with option "[delete]"`],
+  ['kafka-topics --delete --topic t --config retention.ms=1', `"[config]" can't be used with option "[delete]"`],
+  ['kafka-topics --alter --topic t --partitions 2 --config retention.ms=1', 'kafka-configs'],
+  ['kafka-topics --alter --topic t --partitions 2 --replication-factor 3', '"[replication-factor]"'],
+  ['kafka-topics --create --topic t --partitions 2 --replica-assignment 1', '"[replica-assignment]"'],
+])('%s asks no broker', async (line, refusal) => {
+  const connect = () => {
+    throw new Error('a broker was asked');
+  };
+  const { err, code } = await tell(line, { connect });
+  expect([err, code]).toEqual([[expect.stringContaining(refusal)], 1]);
 });
 
 describe('completion', () => {

@@ -102,3 +102,9 @@ export function oneOf<Name extends string, Action extends Name>(
 export function need<Name extends string>(options: Options<Name>, ...names: Name[]): void {
   for (const name of names) if (!options.has(name)) throw new Misused(`Missing required argument "[${name}]"`);
 }
+
+/** A flag that would be passed over is refused: who gives it means something else than what would be done. */
+export function apart<Name extends string>(options: Options<Name>, name: Name, ...others: Name[]): void {
+  const other = others.find(other => options.has(other));
+  if (options.has(name) && other) throw new Misused(`Option "[${name}]" can't be used with option "[${other}]"`);
+}

@@ -1,7 +1,7 @@
 /** `kafka-consumer-groups`. */
 
 import type { Around, Command } from '../command.js';
-import { COMMON, oneOf, parse, type Flags, type Options } from '../flags.js';
+import { apart, COMMON, oneOf, parse, type Flags, type Options } from '../flags.js';
 import { Misused } from '../thrown.js';
 import { remove, removeOffsets } from './groups/delete.js';
 import { describe } from './groups/describe.js';
@@ -85,6 +85,9 @@ function checkUse(options: GroupOptions, action: (typeof ACTIONS)[number], { err
     throw new Misused('Option [describe] takes one of these options: [all-groups], [group]');
   if (action === 'delete' && !hasGroup)
     throw new Misused('Option [delete] takes one of these options: [group], [all-groups]');
+  if (action === 'delete' && options.has('topic'))
+    throw new Misused('The consumer does not support topic-specific offset deletion from a consumer group.');
+  apart(options, 'group', 'all-groups');
   if (action === 'delete-offsets' && !(options.has('group') && options.has('topic')))
     throw new Misused('Option [delete-offsets] takes the following options: [group], [topic]');
   if (action !== 'reset-offsets') return;

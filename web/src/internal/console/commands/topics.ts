@@ -3,8 +3,8 @@
 import type { Around, Command } from '../command.js';
 import { logged } from '../command.js';
 import { persistently, TIMEOUT_MS, topicsLike, type TopicMetadata } from '../cluster.js';
-import { COMMON, need, oneOf, parse, type Flags, type Options } from '../flags.js';
-import { illegalArgument } from '../thrown.js';
+import { apart, COMMON, need, oneOf, parse, type Flags, type Options } from '../flags.js';
+import { illegalArgument, Misused } from '../thrown.js';
 import { CreatePartitions, CreateTopics, DeleteTopics } from '../../wire/apis.js';
 import { NO_ID } from '../../wire/types.js';
 import { describe } from './topics/describe.js';
@@ -41,6 +41,8 @@ const ACTIONS = ['list', 'describe', 'create', 'alter', 'delete'] as const;
 const EXACTLY_ONE = 'Command must include exactly one action: --list, --describe, --create, --alter or --delete';
 const COLLIDE =
   "WARNING: Due to limitations in metric names, topics with a period ('.') or underscore ('_') could collide. To avoid issues it is best to use either, but not both.";
+const NO_CONFIGS =
+  'Option combination "[[bootstrap-server], [config]]" can\'t be used with option "[alter]" (To alter topic configurations, the kafka-configs tool can be used.)';
 const LOGGER = 'org.apache.kafka.tools.TopicCommand';
 
 export const topics: Command = {
@@ -49,9 +51,7 @@ export const topics: Command = {
   async run(words, around) {
     const options = parse(FLAGS, words);
     const action = oneOf(options, ACTIONS, EXACTLY_ONE);
-    if (action === 'create') need(options, 'topic');
-    if (action === 'alter') need(options, 'topic', 'partitions');
-    if (action === 'delete') need(options, 'topic');
+    checkUse(options);
     try {
       await DO[action](options, around);
       return 0;
@@ -63,6 +63,16 @@ export const topics: Command = {
     }
   },
 };
+
+function checkUse(options: TopicOptions): void {
+  if (options.has('create', 'alter', 'delete')) need(options, 'topic');
+  if (options.has('alter') && options.has('config')) throw new Misused(NO_CONFIGS);
+  if (options.has('alter')) need(options, 'partitions');
+  for (const flag of ['config', 'partitions', 'replication-factor', 'replica-assignment'] as const)
+    apart(options, flag, 'list', 'describe', 'delete');
+  apart(options, 'replication-factor', 'alter');
+  if (options.has('create')) apart(options, 'replica-assignment', 'partitions', 'replication-factor');
+}
 
 const DO: Record<(typeof ACTIONS)[number], (options: TopicOptions, around: Around) => Promise<void>> = {
   describe,
