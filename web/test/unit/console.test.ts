@@ -22,6 +22,7 @@ describe('a line', () => {
     // As input methods and phones write them.
     ['kafka-topics\u3000—list', ['kafka-topics', '--list']],
     ['--topics “a，b” --config retention.ms＝1，x：2', ['--topics', 'a，b', '--config', 'retention.ms=1,x:2']],
+    ['echo "——你好" \'–\' —topic="a"', ['echo', '——你好', '–', '--topic=a']],
     ['', []],
   ])('%s', (line, expected) => expect(words(line)).toEqual(expected));
 

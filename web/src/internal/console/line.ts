@@ -50,7 +50,7 @@ export function wordsOf(line: string): Word[] {
     word.end = at + 1;
   }
   // Phones make one dash of two.
-  for (const each of words) each.text = each.text.replace(/^[–—]+/, '--');
+  for (const each of words) if (/[–—]/.test(line[each.start]!)) each.text = each.text.replace(/^[–—]+/, '--');
   return words;
 }
 
