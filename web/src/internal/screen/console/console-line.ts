@@ -65,6 +65,7 @@ export class ConsoleLine extends Part {
           aria-activedescendant=${this.chosen >= 0 ? `console-option-${this.chosen}` : nothing}
           placeholder=${isBusy ? text('console.running') : ''}
           @keydown=${this.#onKey}
+          @paste=${this.#onPaste}
           @input=${() => this.#propose(NOTHING)}
           @blur=${() => this.#propose(NOTHING)}
         />
@@ -143,6 +144,21 @@ export class ConsoleLine extends Part {
     this.#back = 0;
     this.#propose(NOTHING);
     void this.shell.enter(line);
+  }
+
+  /** The field would make a blank of each line's end. The last line waits for Enter, and no command is run by pasting. */
+  #onPaste(event: ClipboardEvent): void {
+    const pasted = (event.clipboardData?.getData('text/plain') ?? '').replace(/\r\n?/g, '\n').replace(/\n$/, '');
+    if (!pasted.includes('\n')) return;
+    event.preventDefault();
+    const { value, selectionStart, selectionEnd } = this.#input;
+    const typed = value.slice(0, selectionStart!) + pasted;
+    const lines = this.shell.isReading ? typed.split('\n') : [typed.replaceAll('\\\n', '').replaceAll('\n', ' ')];
+    const last = lines.pop()!;
+    for (const line of lines) void this.shell.enter(line);
+    this.#input.value = last + value.slice(selectionEnd!);
+    this.#input.setSelectionRange(last.length, last.length);
+    this.#propose(NOTHING);
   }
 
   #onKey(event: KeyboardEvent): void {
