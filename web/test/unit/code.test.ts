@@ -1,7 +1,8 @@
-import { describe, expect, test } from 'vitest';
-import { fromVisitor, SAID_MAX } from '../../src/internal/code/messages.js';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { fromVisitor, SAID_MAX, UNDERWAY_MAX } from '../../src/internal/code/messages.js';
 import { lineOf } from '../../src/internal/code/visitor/fault.js';
 import { inspect } from '../../src/internal/code/visitor/inspect.js';
+import { Output } from '../../src/internal/code/visitor/output.js';
 
 describe('values are shown as Node shows them', () => {
   test.each<[unknown, string]>([
@@ -46,4 +47,17 @@ test('the page takes only what is a message, and no more of it than it can show'
     expect(fromVisitor(none)).toBeUndefined();
   const long = fromVisitor({ said: { kind: 'out', text: 'x'.repeat(SAID_MAX + 1), line: 'one' } });
   expect(long).toEqual({ said: { kind: 'out', text: 'x'.repeat(SAID_MAX) } });
+});
+
+test('the error that ends it is told, though lines before it were left out', () => {
+  const told: unknown[] = [];
+  vi.stubGlobal('postMessage', (message: unknown) => told.push(message));
+  vi.stubGlobal('console', {});
+  onTestFinished(() => void vi.unstubAllGlobals());
+  const output = new Output();
+  for (let line = 0; line < UNDERWAY_MAX + 7; line++) console.log(line);
+  const said = { kind: 'fault', text: 'Error: at last', line: 2 } as const;
+  output.say(said);
+  output.end('failed');
+  expect(told.slice(UNDERWAY_MAX)).toEqual([{ leftOut: 7 }, { said }, { ended: 'failed' }]);
 });

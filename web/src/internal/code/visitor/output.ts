@@ -27,7 +27,9 @@ export class Output {
   }
 
   say(said: Said): void {
-    if (this.#underway >= UNDERWAY_MAX) {
+    // A fault is the last that is said, and what has to be read.
+    if (said.kind === 'fault') this.#tellLeftOut();
+    else if (this.#underway >= UNDERWAY_MAX) {
       this.#leftOut++;
       return;
     }
