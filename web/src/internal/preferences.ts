@@ -39,10 +39,13 @@ export function loadPreferences(): void {
   watchLanguage(() => keep(LANGUAGE_KEY, language()));
 }
 
+/** What storage did not take: kept for this page only. */
+const unstored = new Map<string, string>();
+
 /** What was kept by that name. */
 export function load(key: string): string | undefined {
   try {
-    return localStorage.getItem(key) ?? undefined;
+    return unstored.get(key) ?? localStorage.getItem(key) ?? undefined;
   } catch {
     return undefined;
   }
@@ -52,8 +55,9 @@ export function load(key: string): string | undefined {
 export function keep(key: string, value: string): void {
   try {
     localStorage.setItem(key, value);
+    unstored.delete(key);
   } catch {
-    // Kept for this page only.
+    unstored.set(key, value);
   }
 }
 
