@@ -1,6 +1,6 @@
 /** What was said, the newest behind: as much as anybody scrolls back through. What comes at once is told at once. */
 
-const ENTRIES_MAX = 500;
+export const ENTRIES_MAX = 500;
 const TELL_MS = 50;
 
 export class Scrollback<Entry extends object> {
@@ -11,8 +11,8 @@ export class Scrollback<Entry extends object> {
   /** `tell` is called soon after something changed. */
   constructor(private readonly tell: () => void) {}
 
-  push(entry: Entry): void {
-    this.entries.push({ ...entry, number: ++this.#number });
+  push(...entries: Entry[]): void {
+    for (const entry of entries) this.entries.push({ number: ++this.#number, ...entry });
     if (this.entries.length > ENTRIES_MAX) this.entries.splice(0, this.entries.length - ENTRIES_MAX);
     this.tellSoon();
   }

@@ -1,8 +1,10 @@
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { fromVisitor, SAID_MAX, UNDERWAY_MAX } from '../../src/internal/code/messages.js';
+import { Program } from '../../src/internal/code/program.js';
 import { lineOf } from '../../src/internal/code/visitor/fault.js';
 import { inspect } from '../../src/internal/code/visitor/inspect.js';
 import { Output } from '../../src/internal/code/visitor/output.js';
+import { FakeCluster } from '../fake.js';
 
 describe('values are shown as Node shows them', () => {
   test.each<[unknown, string]>([
@@ -60,4 +62,19 @@ test('the error that ends it is told, though lines before it were left out', () 
   output.say(said);
   output.end('failed');
   expect(told.slice(UNDERWAY_MAX)).toEqual([{ leftOut: 7 }, { said }, { ended: 'failed' }]);
+});
+
+test('of a text of many lines no more are taken than are kept', () => {
+  const worker = Object.assign(new EventTarget(), { postMessage() {}, terminate() {} });
+  vi.stubGlobal('Worker', function () {
+    return worker;
+  });
+  onTestFinished(() => void vi.unstubAllGlobals());
+  const program = new Program(new FakeCluster());
+  program.run('');
+  const text = `${'\n'.repeat(9_000)}last`;
+  worker.dispatchEvent(new MessageEvent('message', { data: { said: { kind: 'out', text } } }));
+  expect(program.said.entries).toHaveLength(500);
+  expect(program.said.entries.at(-1)).toEqual({ kind: 'out', text: 'last', number: 501 });
+  program.stop();
 });

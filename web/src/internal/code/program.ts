@@ -7,7 +7,7 @@
 
 import { Changing } from '../changing.js';
 import type { RunningCluster } from '../cluster.js';
-import { Scrollback } from '../scrollback.js';
+import { ENTRIES_MAX, Scrollback } from '../scrollback.js';
 import { trustedScript } from '../trusted.js';
 import { Connections } from './connections.js';
 import { fromVisitor, type Ending, type Said, type ToVisitor } from './messages.js';
@@ -74,9 +74,11 @@ export class Program extends Changing {
     else {
       this.#unshown++;
       const { text, ...about } = message.said;
-      text
-        .split('\n')
-        .forEach((part, at) => this.said.push(at === 0 ? { ...about, text: part } : { kind: about.kind, text: part }));
+      // Code makes lines faster than the page could take them and throw them away.
+      const lines = text.split('\n').slice(-ENTRIES_MAX);
+      this.said.push(
+        ...lines.map((part, at) => (at === 0 ? { ...about, text: part } : { kind: about.kind, text: part })),
+      );
     }
   }
 
