@@ -10,6 +10,7 @@ import { writeLink } from '../../src/internal/link.js';
 import { violations } from './drive/axe.js';
 import { FAKE_PAGE } from './drive/built.js';
 import { startChromium } from './drive/chromium.js';
+import { cutOff } from './drive/legible.js';
 import { eachTab, type Site } from './drive/site.js';
 import type { Tab } from './drive/tab.js';
 
@@ -410,6 +411,16 @@ test('what the map cannot have done is told', async () => {
   );
   await tab.click('.member .danger');
   await tab.has('.notice', 'the engine has ended');
+});
+
+test('a long word does not widen the page of a phone', async () => {
+  const long = 'w'.repeat(100);
+  await tab.driver.resize(360, 800);
+  await openLab(await writeLink(`ottla 1\nbuild ${long}\nseed 5\nat 0s produce ${long} k v\n`));
+  await tab.click('#transport-step');
+  await tab.click('.happened li[data-name=script]');
+  await tab.has('.event-detail', long);
+  expect(await cutOff(tab, 'pre, .happened, svg')).toEqual([]);
 });
 
 const HOSTILE = ['<img/src=x/onerror=window.hit=1>', 'left\u202eright\u2066\u200b', '${window.hit=1}'];
