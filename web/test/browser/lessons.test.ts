@@ -7,6 +7,7 @@ import type { Lesson } from '../../src/internal/lesson/lesson.js';
 import { lessonEn } from '../../src/internal/locale/lesson/en.js';
 import { lessonZhHans } from '../../src/internal/locale/lesson/zh-Hans.js';
 import type { Message } from '../../src/internal/locale.js';
+import { writeLink } from '../../src/internal/link.js';
 import { violations } from './drive/axe.js';
 import { PAGE } from './drive/built.js';
 import { startChromium } from './drive/chromium.js';
@@ -145,6 +146,26 @@ test('after an engine that stopped, the lesson is opened again with its world', 
   expect(await done()).toBe(0);
   await tab.click('#lesson-do');
   await tab.has('.steps > [data-done]');
+});
+
+test('who is back before a link has opened goes on with the lesson', async () => {
+  await open(1, 'en');
+  await tab.has('#lesson-do:not(:disabled)');
+  await tab.look(
+    `const { open } = ottla.Lab;
+     const isBack = new Promise(back => (globalThis.back = back));
+     await new Promise(asked => {
+       ottla.Lab.open = text => (asked(), (globalThis.opened = isBack.then(() => open(text))));
+       location.hash = of;
+     });
+     history.back();`,
+    await writeLink('ottla 1\nseed 7\n'),
+  );
+  await tab.has('#lesson-do');
+  await tab.look('back(); await opened');
+  await tab.click('#lesson-do');
+  await tab.has('.steps > [data-done]');
+  expect(await tab.text('.lab-state')).not.toContain('Seed 7');
 });
 
 describe('as it looks', () => {

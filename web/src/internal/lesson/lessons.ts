@@ -44,8 +44,10 @@ export class Lessons extends Changing {
     if (!LESSONS[number - 1]) return this.leave();
     // Somebody may have opened another world in the Lab meanwhile.
     const { branch } = this.course ?? {};
-    if (number !== this.#number || !branch || !this.lab.branches.includes(branch)) await this.open(number);
-    else if (this.lab.current !== branch) this.lab.show(branch);
+    if (number !== this.#number || !branch || !this.lab.branches.includes(branch)) return this.open(number);
+    if (this.lab.current !== branch) this.lab.show(branch);
+    // Or be about to: that is called off.
+    await this.lab.openAddress(this.lab.address);
   }
 
   /** Anew, if it is open. */
