@@ -193,6 +193,18 @@ describe('playing', () => {
     expect(branch.state.phase).toBe('over');
   });
 
+  test('a command that is refused does not end it', async () => {
+    const { branch } = await opened();
+    void branch.play();
+    await vi.advanceTimersByTimeAsync(200);
+    await expect(branch.command('kilt 1')).rejects.toMatchObject({ code: 'bad-scenario' });
+    const { now } = branch.state;
+    await vi.advanceTimersByTimeAsync(200);
+    expect(branch.activity.kind).toBe('playing');
+    expect(branch.state.now).toBeGreaterThan(now);
+    await branch.close();
+  });
+
   test('a command does not end it', async () => {
     const { branch } = await opened();
     void branch.play();

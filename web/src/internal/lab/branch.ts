@@ -179,8 +179,9 @@ export class Branch extends Changing {
     } finally {
       this.activity = { kind: 'still' };
       await this.#look();
+      // Also after a refusal, which has changed nothing.
+      if (wasPlaying && !this.isOver) void this.play();
     }
-    if (wasPlaying && !this.isOver) void this.play();
   }
 
   async close(): Promise<void> {
