@@ -55,6 +55,53 @@ test.each(['log', 'acks'])('%s comes to the same end though time is turned back 
   await branch.close();
 });
 
+/** Has the step stopped a moment after its commands, as "Stop here" does. */
+async function stopMidway(course: Course): Promise<void> {
+  const { lab } = course.branch;
+  const { command, seek } = lab;
+  lab.command = async lines => {
+    const state = await command(lines);
+    lab.seek = async () => {
+      Object.assign(lab, { command, seek });
+      const reached = await seek(state.now + 100);
+      await course.branch.pause();
+      return reached;
+    };
+    return state;
+  };
+  await course.do();
+}
+
+test.each(['where it stopped', 'before it'])('a step that was stopped is done once, from %s', async from => {
+  const course = await courseOf('acks');
+  const { lesson, branch } = course;
+  await course.begin();
+  course.choose(lesson.question.right);
+  await stopMidway(course);
+  expect(course.done).toBe(0);
+  if (from === 'before it') await branch.seek(0);
+  for (const _ of lesson.steps) await course.do();
+  expect(await branch.lab.journal()).toBe(
+    readFileSync(new URL('../../../tests/lessons/acks.txt', import.meta.url), 'utf8'),
+  );
+  await branch.close();
+});
+
+test('a step whose commands were cut off, or came to nothing in its time, gives them again', async () => {
+  const course = await courseOf('acks');
+  const { lesson, branch } = course;
+  const given = async () => (await branch.lab.journal()).match(/- tea/g)?.length;
+  await course.begin();
+  await stopMidway(course);
+  await branch.seek(lesson.from * 1_000_000);
+  await branch.command('kill 2 for 1m\nkill 3 for 1m\nkill 4 for 1m');
+  await course.do();
+  expect([course.done, await given()]).toEqual([0, 1]);
+  await course.do();
+  expect(await given()).toBe(2);
+  await branch.close();
+});
+
 test('a lesson whose world is closed while it gets ready, or in a step, has nothing to complain of', async () => {
   const early = await courseOf('log');
   await Promise.all([early.begin(), early.branch.close()]);

@@ -50,6 +50,8 @@ export class Branch extends Changing {
   speed: Speed = '1';
   /** Kept although the list has moved on. */
   chosen: LabEvent | undefined;
+  /** The commands that were given here and not cut off since, newest last. */
+  given: { at: number; lines: string }[] = [];
   failure: Failure | undefined;
   isClosed = false;
   /** Raised by whatever moves time. */
@@ -173,6 +175,8 @@ export class Branch extends Changing {
     this.#turn++;
     try {
       this.state = await this.lab.command(lines);
+      const { now } = this.state;
+      this.given = [...this.given.filter(({ at }) => at < now), { at: now, lines }];
       this.recordedEnd = Math.min(this.recordedEnd, this.state.end);
       // Its number will be another event's.
       if (this.chosen && this.chosen.number > last) this.chosen = undefined;

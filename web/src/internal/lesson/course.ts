@@ -96,13 +96,14 @@ export class Course extends Changing {
       await branch.pause();
       // A command in the past would cut off the steps that are done.
       if (branch.state.now < this.#from && (await branch.seek(this.#from)) !== 'there') return;
-      if (step.lines) {
+      const begun = this.#begun(step);
+      if (step.lines && begun === undefined) {
         await branch.seek(Math.ceil(branch.state.now / BEAT) * BEAT);
         await branch.command(step.lines);
       }
-      const { now } = branch.state;
-      if (typeof step.then === 'number') await branch.seek(now + step.then * SECOND);
-      else await branch.runTo(step.then, now + PATIENCE);
+      const end = (begun ?? branch.state.now) + lengthOf(step);
+      if (typeof step.then === 'number') await branch.seek(end);
+      else await branch.runTo(step.then, end);
     } catch (error) {
       // Another world has taken its place.
       if (!branch.isClosed) throw error;
@@ -114,6 +115,16 @@ export class Course extends Changing {
 
   close(): void {
     this.#unwatch();
+  }
+
+  /**
+   * When the commands of a step were given that was stopped midway: only the rest of its time is to pass. One that has had all
+   * its time and is not done is tried anew, or there would be no way on.
+   */
+  #begun(step: Step): number | undefined {
+    const { given, state } = this.branch;
+    const at = given.findLast(({ at, lines }) => lines === step.lines && at > this.#from && at <= state.now)?.at;
+    return at !== undefined && state.now < at + lengthOf(step) ? at : undefined;
   }
 
   async #onMoved(): Promise<void> {
@@ -163,4 +174,9 @@ export class Course extends Changing {
       events.filter(({ number }) => number > this.#since),
     );
   }
+}
+
+/** At most. */
+function lengthOf({ then }: Step): number {
+  return typeof then === 'number' ? then * SECOND : PATIENCE;
 }
