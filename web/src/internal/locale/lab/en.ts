@@ -230,5 +230,7 @@ export const labEn = {
   'error.link-version': 'This link was made by a later version than this page. Nothing of it was opened.',
   'error.link-damaged': 'This link is damaged or was cut short. Nothing of it was opened.',
   'error.file-damaged': 'This file is damaged or holds no text. Nothing of it was opened.',
+  'error.journal-too-large':
+    'Journal saved, but it is larger than 64 KiB and cannot be opened here again. One that is saved at an earlier moment has fewer commands.',
   'error.text-too-large': 'This is larger than 64 KiB, the most that a scenario or a journal may have.',
 } as const;

@@ -217,5 +217,7 @@ export const labZhHans: Record<keyof typeof labEn, Message> = {
   'error.link-version': '这个链接由比本页更新的版本生成，没有打开其中任何内容。',
   'error.link-damaged': '这个链接已损坏或被截断，没有打开其中任何内容。',
   'error.file-damaged': '这个文件已损坏，或者不是文本，没有打开其中任何内容。',
+  'error.journal-too-large':
+    '运行记录已保存，但它超过 64 KiB，无法在这里再次打开。回到更早的时刻再保存，其中的命令会少一些。',
   'error.text-too-large': '内容超过 64 KiB，这是场景或运行记录的上限。',
 };

@@ -5,7 +5,7 @@ import { number, size } from '../../format.js';
 import type { Branch } from '../../lab/branch.js';
 import { moment } from '../../lab/moment.js';
 import { BRANCHES_MAX } from '../../lab/session.js';
-import { LINK_LENGTH_WARNED } from '../../link.js';
+import { LINK_LENGTH_WARNED, TEXT_BYTES_MAX } from '../../link.js';
 import { text } from '../../locale.js';
 import { shownText } from '../fragments.js';
 import { LabScreen } from './lab-screen.js';
@@ -73,7 +73,9 @@ export class AboutPanel extends LabScreen {
     link.download = `ottla-seed-${this.branch?.state.seed ?? ''}.txt`;
     link.click();
     setTimeout(() => URL.revokeObjectURL(link.href), 60_000);
-    this.lab.notices.say('notice.lab-saved', { size: size(file.size) });
+    // As a failure, which stays until it is read.
+    if (file.size > TEXT_BYTES_MAX) this.lab.notices.failed({ code: 'journal-too-large' });
+    else this.lab.notices.say('notice.lab-saved', { size: size(file.size) });
   };
 
   #copy = async () => {
