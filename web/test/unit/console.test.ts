@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { wholly } from '../../src/internal/console/cluster.js';
 import { common, complete, type Names } from '../../src/internal/console/complete.js';
 import { formatOf } from '../../src/internal/console/commands/kcat/format.js';
 import { lettered } from '../../src/internal/console/commands/kcat/letters.js';
@@ -52,6 +53,11 @@ test.each([
   };
   const { err, code } = await tell(line, { connect });
   expect([err, code]).toEqual([[expect.stringContaining(refusal)], 1]);
+});
+
+test('an expression is of whole names, and cannot close a bracket that it has not opened', () => {
+  expect(['a', 'b', 'ab'].filter(name => wholly('(a)|(b)').test(name))).toEqual(['a', 'b']);
+  expect(() => wholly('a)|(b')).toThrow('a)|(b is an invalid regex.');
 });
 
 describe('completion', () => {

@@ -68,7 +68,8 @@ export function wholly(expression: string): RegExp {
     .replace(/\s/g, '')
     .replace(/^["']+|["']+$/g, '');
   try {
-    return new RegExp(`^(?:${plain})$`, 'u');
+    // On its own first: within the brackets `a)|(b` would pass, with one anchor for each half.
+    return new RegExp(`^(?:${new RegExp(plain, 'u').source})$`, 'u');
   } catch {
     throw illegalArgument(`${plain} is an invalid regex.`);
   }
