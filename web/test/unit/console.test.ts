@@ -47,6 +47,16 @@ test.each([
   ['kafka-topics --alter --topic t --partitions 2 --config retention.ms=1', 'kafka-configs'],
   ['kafka-topics --alter --topic t --partitions 2 --replication-factor 3', '"[replication-factor]"'],
   ['kafka-topics --create --topic t --partitions 2 --replica-assignment 1', '"[replica-assignment]"'],
+  // Words of Apache Kafka 4.4.
+  ['kafka-configs --alter --topic t --broker 1 --add-config x=1', "Only 'users' and 'clients' entity types may be"],
+  [
+    'kafka-configs --alter --broker 1 --broker-defaults --add-config x=1',
+    'Duplicate entity type(s) specified: brokers',
+  ],
+  [
+    'kafka-configs --alter --entity-type brokers --entity-name 1 --entity-default --add-config x=1',
+    'every entity type',
+  ],
 ])('%s asks no broker', async (line, refusal) => {
   const connect = () => {
     throw new Error('a broker was asked');

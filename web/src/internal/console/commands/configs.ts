@@ -96,6 +96,9 @@ function entityOf(options: Given): Entity {
   const isDefault = options.has('entity-default');
   if (own.length > 0 && (type !== undefined || isDefault || options.has('entity-name')))
     throw new Misused('--entity-{type,name,default} should not be used in conjunction with specific entity flags');
+  if (options.has('broker') && options.has('broker-defaults'))
+    throw new Misused('Duplicate entity type(s) specified: brokers');
+  if (own.length > 1) throw new Misused("Only 'users' and 'clients' entity types may be specified together");
   if (own.length > 0) return { type: own[0]!, name: named[own[0]!] };
   if (type === undefined) throw new Misused('At least one entity type must be specified');
   if (OTHERS.includes(type)) throw new Absent(`entity-type ${type}`);
@@ -104,6 +107,8 @@ function entityOf(options: Given): Entity {
     throw new Misused(
       `Invalid entity type ${type}, the entity type must be one of broker-loggers, topics, clients, users, brokers, ips, client-metrics, groups with a --bootstrap-server or --bootstrap-controller argument`,
     );
+  if (isDefault && options.has('entity-name'))
+    throw new Misused('An entity name must be specified for every entity type');
   const name = isDefault ? '' : options.text('entity-name');
   if (known === 'brokers' && name && !/^\d+$/.test(name))
     throw new Misused(`The entity name for brokers must be a valid integer broker id, but it is: ${name}`);
