@@ -114,6 +114,19 @@ test('lines are records until the input ends, and what is typed ahead comes next
   ]);
 });
 
+test('a line that finds no room to wait is said to be left out', async () => {
+  const { shell: opened, said } = shell();
+  const reading = opened.enter('kafka-console-consumer --topic x --partition 0');
+  for (let line = 1; line <= 11; line++) await opened.enter(`line${line}`);
+  expect(opened.said.entries.slice(-2)).toMatchObject([
+    { note: 'next', text: 'line10' },
+    { note: 'left-out', text: 'line11' },
+  ]);
+  opened.interrupt();
+  await reading;
+  await expect.poll(() => said('typed').at(-1)).toBe('line10');
+});
+
 test('what is kept of the output is bounded', async () => {
   const value = bytes('x'.repeat(20_000));
   const many = Array.from({ length: 1_500 }, () => ({ ...RECORDS[0]!, message: { ...RECORDS[0]!.message, value } }));

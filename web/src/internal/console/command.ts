@@ -6,7 +6,17 @@ import type { Asking } from '../wire/asking.js';
 
 /** What the page says itself, in the reader's language, where a tool would print its manual. */
 export type Note =
-  'unknown' | 'absent' | 'misused' | 'commands' | 'next' | 'help' | 'version' | 'reading' | 'written' | 'missing';
+  | 'unknown'
+  | 'absent'
+  | 'misused'
+  | 'commands'
+  | 'next'
+  | 'left-out'
+  | 'help'
+  | 'version'
+  | 'reading'
+  | 'written'
+  | 'missing';
 
 /** A terminal's two streams and its keyboard. What is said is text of anybody: whoever shows it escapes it. */
 export interface Terminal {

@@ -102,7 +102,8 @@ export class Shell extends Changing {
 
   #feed(line: string, { input }: Running): void {
     if (!input.isWanted) {
-      if (line.trim() === '' || this.#ahead.length >= AHEAD_MAX) return;
+      if (line.trim() === '') return;
+      if (this.#ahead.length >= AHEAD_MAX) return this.#say('note', line, 'left-out');
       this.#ahead.push(line);
       return this.#say('note', line, 'next');
     }

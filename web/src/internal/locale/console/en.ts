@@ -23,6 +23,7 @@ export const consoleEn = {
   'console.note.unknown': 'There is no “{about}” here. Type “help” to see what there is.',
   'console.note.commands': 'What there is. Each takes --help:',
   'console.note.next': 'This comes next, once Ctrl+C or “Stop” has ended what runs: {about}',
+  'console.note.left-out': 'Too many lines wait already. This one will not be run: {about}',
   'console.note.absent': '{about} has no meaning in this page, or is not there yet.',
   'console.note.misused': '{about} --help lists its flags.',
   'console.note.help': 'What {about} takes:',

@@ -25,6 +25,7 @@ export const consoleZhHans: Record<keyof typeof consoleEn, Message> = {
   'console.note.unknown': '这里没有“{about}”。输入“help”可查看有哪些命令。',
   'console.note.commands': '可用的命令如下，每个都支持 --help：',
   'console.note.next': '按 Ctrl+C 或“停止”结束当前命令后，接着运行：{about}',
+  'console.note.left-out': '等待运行的命令太多，这一条不会运行：{about}',
   'console.note.absent': '{about} 在本页面中没有意义，或尚未实现。',
   'console.note.misused': '用 {about} --help 查看它的参数。',
   'console.note.help': '{about} 接受的参数：',
