@@ -34,6 +34,8 @@ function shell(records: Received[] = []) {
   const cluster = new FakeCluster() as RunningCluster;
   const consumer = {
     assign: async () => {},
+    subscribe: async () => {},
+    assignment: async () => [],
     seek: async () => {},
     disconnect: async () => {},
     async *messages({ signal }: { signal: AbortSignal }) {
@@ -83,6 +85,17 @@ describe('records are printed as by Apache Kafka 4.4', () => {
     expect(said('err')).toEqual(['Processed a total of 3 messages']);
   });
 
+  test.each([
+    ['0', 0],
+    ['-2', 0],
+    ['1', 1],
+  ])('and --max-messages %s reads %i', async (most, count) => {
+    const { shell: opened, said } = shell(RECORDS);
+    await opened.enter(`kafka-console-consumer --topic shown --partition 0 --max-messages ${most}`);
+    expect(said('record')).toHaveLength(count);
+    expect(said('err')).toEqual([`Processed a total of ${count} messages`]);
+  });
+
   test('and what comes too late ends it', async () => {
     const { shell: opened, said } = shell();
     await opened.enter('kafka-console-consumer --topic shown --partition 0 --timeout-ms 1');
@@ -91,6 +104,14 @@ describe('records are printed as by Apache Kafka 4.4', () => {
       'Processed a total of 0 messages',
     ]);
   });
+});
+
+test('a count of 0 is no limit to kcat, as to 1.7.1', async () => {
+  const { shell: opened, said } = shell(RECORDS);
+  const reading = opened.enter('kcat -G readers -c 0 shown');
+  await expect.poll(() => said('record')).toHaveLength(3);
+  opened.interrupt();
+  await reading;
 });
 
 test('lines are records until the input ends, and what is typed ahead comes next', async () => {

@@ -23,6 +23,7 @@ export async function readAll(
 ): Promise<Read> {
   const ending = new AbortController();
   const read: Read = { records: 0, isIdle: false };
+  if (most <= 0) return read;
   let idle: ReturnType<typeof setTimeout> | undefined;
   const wait = () => {
     clearTimeout(idle);

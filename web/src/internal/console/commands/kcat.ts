@@ -112,11 +112,12 @@ async function join(given: Lettered, around: Around): Promise<number> {
 
 async function read(reader: Consumer, given: Lettered, around: Around): Promise<number> {
   const line = formatOf(given, await leadersOf(given, around));
-  const most = given.text('c');
+  // To kcat, unlike Kafka's consumer, 0 and less are no limit.
+  const most = Number(given.text('c'));
   const done = new AbortController();
   const looking = tellEnds(reader, given, around, done);
   try {
-    const until = { signal: AbortSignal.any([around.signal, done.signal]), most: most ? Number(most) : undefined };
+    const until = { signal: AbortSignal.any([around.signal, done.signal]), most: most > 0 ? most : undefined };
     await readAll(reader, until, received => around.record(line(received)));
   } finally {
     clearInterval(looking);
