@@ -76,6 +76,16 @@ describe.each(BROWSERS)('in %s', (_, start) => {
     expect((await end())[2]).not.toBe(there[2]);
   });
 
+  test('at the start there is no way further back', async () => {
+    await openSeed('42');
+    await goTo('1', '1.000000 s');
+    await tab.click('#transport-start');
+    await tab.has('#now', '0.000000 s');
+    await tab.has('.lab-state', 'Paused');
+    const disabled = `return [...root.querySelectorAll('.recorder :disabled')].map(({ id }) => id)`;
+    expect(await tab.look(disabled)).toEqual(['transport-start', 'transport-back']);
+  });
+
   test('it plays, and runs to the next fault', async () => {
     await openSeed('7');
     await tab.choose('#speed', '10');

@@ -37,7 +37,8 @@ export class Transport extends LabScreen {
     if (!branch) return nothing;
     const { activity, state, isOver } = branch;
     const isPlaying = activity.kind === 'playing';
-    const atStart = state.now === 0 && state.step === 0;
+    // The way back leads to moments, and the first one has steps of its own.
+    const atStart = state.now === 0;
     const look = this.isBeside ? 'named' : 'named primary';
     return html`
       <section class="card transport" aria-labelledby="transport-title" aria-describedby="transport-keys" @keydown=${this.#onKey}>
