@@ -57,6 +57,29 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
     await tab.screenshot('topics-moved');
   });
 
+  test('more partitions than a request can hold are refused in plain words', async () => {
+    await tab.show('topics');
+    await tab.fill('.create [name=name]', 'huge');
+    await tab.fill('.create [name=partitions]', '99999999999');
+    await tab.driver.press('Enter');
+    await tab.has('#create-failure');
+    expect(await tab.text('#create-failure')).toContain(
+      'A topic cannot have 99999999999 partitions. No request can hold',
+    );
+    const refusals = await tab.look(
+      `const admin = new ottla.cluster.client.Kafka().admin();
+       const refusal = counts => admin.createTopics({ topics: [{ name: 'huge', ...counts }] }).catch(({ message }) => message);
+       return Promise.all(of.map(refusal));`,
+      [{ partitions: 2 ** 31 }, { partitions: 1.5 }, { replicationFactor: 2 ** 15 }, { partitions: 2 ** 31 - 1 }],
+    );
+    expect(refusals).toEqual([
+      'out-of-range: A topic cannot have 2147483648 partitions.',
+      'out-of-range: A topic cannot have 1.5 partitions.',
+      'out-of-range: A topic cannot have 32768 replicas.',
+      expect.stringMatching(/^POLICY_VIOLATION/),
+    ]);
+  });
+
   test('a record is found by its text, written again as it is, and written again in other words', async () => {
     await tab.look(`await ottla.cluster.createTopic({ name: 'found', partitions: 2 });
       for (let at = 0; at < 150; at++) await ottla.cluster.produce({ topic: 'found', partition: 0,
