@@ -10,7 +10,7 @@ import type { Tab } from './drive/tab.js';
 
 const LINE = '.console input';
 
-describe.each(BROWSERS)('in %s', (browserName, startBrowser) => {
+describe.each(BROWSERS)('in %s', (_, startBrowser) => {
   let tab: Tab;
 
   eachTab(PAGE, startBrowser, async (opened, { origin }) => {
@@ -24,6 +24,24 @@ describe.each(BROWSERS)('in %s', (browserName, startBrowser) => {
   async function type(line: string): Promise<void> {
     await tab.driver.type(line);
     await tab.driver.press('Enter');
+  }
+
+  /** By the keys: Firefox lets a script write to the clipboard only for a few seconds after one was pressed. */
+  async function copy(lines: string): Promise<void> {
+    await tab.look(
+      `const field = document.body.appendChild(document.createElement('textarea'));
+       field.value = of;
+       // The field's own value has lost its carriage returns.
+       field.addEventListener('copy', event => {
+         event.clipboardData.setData('text/plain', of);
+         event.preventDefault();
+       });
+       field.focus();
+       field.select();`,
+      lines,
+    );
+    await tab.driver.press('Control+c');
+    await tab.look(`document.querySelector('body > textarea').remove(); root.querySelector(of).focus();`, LINE);
   }
 
   const ended = () => tab.has('.console button.primary', 'Run');
@@ -82,25 +100,22 @@ describe.each(BROWSERS)('in %s', (browserName, startBrowser) => {
     await tab.until('the next control', `return root.activeElement.matches('.console button')`);
   });
 
-  test.runIf(browserName === 'chromium')(
-    'a command is pasted over several lines, and records a line each',
-    async () => {
-      async function paste(lines: string): Promise<void> {
-        await tab.look('await navigator.clipboard.writeText(of)', lines);
-        await tab.driver.press('Control+v');
-        await tab.driver.press('Enter');
-      }
-      await paste('kafka-topics --create \\\n--topic pasted\n');
-      await tab.has('.said li', 'Created topic pasted.');
-      await type('kcat -P -t pasted');
-      await tab.has('.console button.primary', 'Send');
-      await tab.driver.type('o');
-      await paste('ne\\\r\ntwo\nthree\n');
-      await tab.has('[data-kind=input]', 'three');
-      const read = await tab.look(`return [...root.querySelectorAll('[data-kind=input] bdi')].map(e => e.textContent)`);
-      expect(read).toEqual(['one\\', 'two', 'three']);
-    },
-  );
+  test('a command is pasted over several lines, and records a line each', async () => {
+    async function paste(lines: string): Promise<void> {
+      await copy(lines);
+      await tab.driver.press('Control+v');
+      await tab.driver.press('Enter');
+    }
+    await paste('kafka-topics --create \\\n--topic pasted\n');
+    await tab.has('.said li', 'Created topic pasted.');
+    await type('kcat -P -t pasted');
+    await tab.has('.console button.primary', 'Send');
+    await tab.driver.type('o');
+    await paste('ne\\\r\ntwo\nthree\n');
+    await tab.has('[data-kind=input]', 'three');
+    const read = await tab.look(`return [...root.querySelectorAll('[data-kind=input] bdi')].map(e => e.textContent)`);
+    expect(read).toEqual(['one\\', 'two', 'three']);
+  });
 
   test('the examples tell their story in Chinese on a phone', async () => {
     await tab.driver.resize(360, 800);
