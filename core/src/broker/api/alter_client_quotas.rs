@@ -10,7 +10,6 @@
 //!
 //! Differs from Kafka
 //! - Quotas are kept and told; nobody is held to them.
-//! - A broker on its own has nowhere to keep them (UNSUPPORTED_VERSION).
 //! - An address is a number: names of hosts are not looked up.
 //! - A broker on its own keeps none (UNSUPPORTED_VERSION).
 
