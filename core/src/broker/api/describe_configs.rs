@@ -187,6 +187,10 @@ fn dynamic_layers(catalog: &Catalog, name: &'static str) -> Layers {
     set.filter_map(|(source, of)| Some((source, name, image.configs().value(&of, name)?.to_string()))).collect()
 }
 
+/// Configs of a topic under which Kafka has none of the broker with a default, and so names no synonym for theirs.
+const WITHOUT_BROKER_DEFAULT: [&str; 4] =
+    ["flush.ms", "remote.log.copy.disable", "remote.log.delete.on.disable", "remote.storage.enable"];
+
 struct Tell {
     with_synonyms: bool,
     with_documentation: bool,
@@ -206,8 +210,8 @@ impl Tell {
         result.documentation = self.with_documentation.then(|| StrBytes::from(row.doc.trim()));
         if self.with_synonyms {
             // A default of nothing is none.
-            let is_set = |(source, _, value): &(ConfigSource, &str, String)| {
-                *source != ConfigSource::Default || !value.is_empty()
+            let is_set = |(source, name, value): &(ConfigSource, &str, String)| {
+                *source != ConfigSource::Default || !(value.is_empty() || WITHOUT_BROKER_DEFAULT.contains(name))
             };
             let set = layers.into_iter().filter(is_set);
             result.synonyms = set.map(|(source, name, value)| synonym(name, source, value)).collect();

@@ -19,7 +19,6 @@ const TOPIC: i8 = 2;
 const BROKER: i8 = 4;
 
 /// Where a value comes from.
-const OF_TOPIC: i8 = 1;
 const DEFAULT_OF_CLUSTER: i8 = 3;
 const DEFAULT: i8 = 5;
 
