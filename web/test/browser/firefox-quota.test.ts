@@ -26,8 +26,8 @@ test('a full cluster takes records again once retention was lowered, and has los
     let refused;
     while ((refused = await refusal(large())) === 'nothing');
     await first.alterConfigs('large', { 'retention.ms': '1' });
-    while ((await first.status()).state !== 'online') await rest(100);
-    await send(first, 0, 5);
+    // Firefox hands room back bit by bit: the cluster may be full once more before it has all.
+    while ((await refusal(send(first, 0, 5))) !== 'nothing') await rest(200);
     return { refused, missing: await missing(first) };`);
   expect(found).toEqual({ refused: 'KAFKA_STORAGE_ERROR', missing: [] });
 });
