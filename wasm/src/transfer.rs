@@ -155,6 +155,7 @@ impl Import {
         };
         self.storages[broker].commit(ops, false).await.map_err(|why| match why.kind {
             StorageErrorKind::Broken => bad_file(why.detail),
+            StorageErrorKind::NoSpace => Refusal::of_opening(why),
             _ => why.into(),
         })
     }

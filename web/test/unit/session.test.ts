@@ -118,12 +118,12 @@ test('a file that fails after the cluster has made way for it leaves the cluster
   const start = door.start.bind(door);
   door.start = async options => Object.assign(await start(options), { clusterId: 'a new one' });
   door.import = async (file, options) => {
-    if (imported.push(await file.text()) === 1) throw new FakeError('KAFKA_STORAGE_ERROR');
+    if (imported.push(await file.text()) === 1) throw new FakeError('no-room');
     return start(options);
   };
   await session.import(new Blob(['too large']));
   expect([imported, session.cluster?.clusterId]).toEqual([['too large', 'tar'], 'AAAAAAAAAAAAAAAAAAAAAA']);
-  expect(session.notices.shown).toMatchObject([{ kind: 'failed', failure: { code: 'KAFKA_STORAGE_ERROR' } }]);
+  expect(session.notices.shown).toMatchObject([{ kind: 'failed', failure: { code: 'no-room' } }]);
 });
 
 test('the selected topic is one that exists', async () => {
