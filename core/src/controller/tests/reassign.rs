@@ -139,7 +139,10 @@ fn who_led_last_does_not_lead_once_it_is_no_replica() {
     cluster.fence(2);
     reassign(&mut cluster, None).unwrap();
     cluster.unfence(2);
-    assert_eq!(cluster.state(topic, 0).0, None);
+    // It had crashed: nobody is in sync or eligible.
+    cluster.wait(10_000);
+    cluster.register(&BrokerRegistrationRequest { incarnation: IncarnationId(uuid(11)), ..broker(1) }).unwrap();
+    assert_eq!(cluster.state(topic, 0), (None, vec![], vec![]));
     cluster.unfence(1);
     assert_eq!(cluster.state(topic, 0).0, Some(1));
 }
