@@ -41,7 +41,7 @@ const READ_AHEAD_BYTES: u64 = 128 * 1024;
 const IDLE_CHECKS: u32 = 10;
 const IDLE_CHECK_MIN: Duration = Duration::from_millis(100);
 /// How long a frame that does not come whole may keep others waiting for its room. Heartbeats are among those, so this is well
-/// below `broker.session.timeout.ms`.
+/// below Kafka's default of `broker.session.timeout.ms`. It is not below that of a page's brokers.
 const UNFINISHED_MAX: Duration = Duration::from_secs(2);
 
 /// What of the network is ours to choose, where Kafka has no such setting or leaves it open.

@@ -34,8 +34,8 @@ use crate::{
 
 /// The least, and the step: more than what the brokers write before they take appends again.
 const BYTES: u64 = 1024 * 1024;
-/// It is half of what the brokers hold, up to this. After a rest Chromium's files were seen to take up to a third more than
-/// that, and up to 13 MB more.
+/// It is half of what the brokers hold, up to this. Chromium's files were seen to take up to a third more than that, and up to
+/// 13 MB more, beside what was removed and not yet handed back.
 const BYTES_MAX: u64 = 24 * BYTES;
 const FILE: &str = "room";
 const LOOK: Duration = Duration::from_secs(1);
