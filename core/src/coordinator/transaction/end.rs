@@ -84,6 +84,14 @@ impl Transaction {
     /// somebody who did not hear that it has ended.
     fn judge(&self, ending: &Ending) -> Result<Verdict, ErrorCode> {
         let Ending { producer_id, epoch, is_committed, .. } = *ending;
+        // The producer hears of the end before its partitions do, and may abort its next transaction at once.
+        let is_next = match self.next_producer_id {
+            -1 => (producer_id, epoch) == (self.producer_id, self.epoch),
+            next => (producer_id, epoch) == (next, 0),
+        };
+        if self.status.is_prepared() && is_next {
+            return Err(ErrorCode::ConcurrentTransactions);
+        }
         let has_next_id = self.previous_producer_id == producer_id && epoch == EPOCH_MAX && self.epoch == 0;
         if self.producer_id != producer_id && !has_next_id {
             return Err(ErrorCode::InvalidProducerIdMapping);

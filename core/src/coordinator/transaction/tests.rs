@@ -183,6 +183,7 @@ fn a_late_end_is_for_the_transaction_of_its_epoch() {
     let second = bench.end(first, true, true).unwrap();
     assert_eq!(second, (501, 1));
     assert_eq!(bench.end(first, true, true), Err(ErrorCode::ConcurrentTransactions));
+    assert_eq!(bench.end(second, false, true), Err(ErrorCode::ConcurrentTransactions), "the next, and not fenced");
     assert_eq!(bench.mark(), [(1, true)]);
     assert_eq!(bench.end(first, true, true), Ok(second));
     assert_eq!(bench.end(first, false, true), Err(ErrorCode::InvalidTxnState));
@@ -216,6 +217,7 @@ fn used_up_epochs_bring_another_producer_id() {
     bench.add((7, last), "a").unwrap();
     assert_eq!(bench.end((7, last), true, true), Ok((501, 0)));
     assert_eq!(bench.add((501, 0), "a"), Err(ErrorCode::ConcurrentTransactions), "which is not known everywhere");
+    assert_eq!(bench.end((501, 0), false, true), Err(ErrorCode::ConcurrentTransactions));
     assert_eq!(bench.mark(), [(last + 1, true)]);
     assert_eq!(bench.end((7, last), true, true), Ok((501, 0)));
     assert_eq!(bench.add((501, 0), "a"), Ok(()));
