@@ -2,6 +2,15 @@
 
 use std::time::Duration;
 
+use bytes::Bytes;
+
+/// Bytes that take their room, always the same. Zeros would not: browsers compress what they keep, and so do some file systems.
+pub fn noise(len: u64) -> Bytes {
+    let (mut rng, mut bytes) = (Rng::new(1), vec![0; len as usize]);
+    bytes.chunks_mut(8).for_each(|word| word.copy_from_slice(&rng.next_u64().to_le_bytes()[..word.len()]));
+    bytes.into()
+}
+
 /// SplitMix64: small, seedable, good enough for jitter, ids and choices; never for secrets.
 #[derive(Clone, Debug)]
 pub struct Rng(u64);

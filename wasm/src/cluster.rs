@@ -17,6 +17,7 @@ mod options;
 mod overdrawn;
 mod process;
 mod reserve;
+pub mod room;
 mod seat;
 mod view;
 

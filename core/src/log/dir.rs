@@ -24,8 +24,8 @@ use std::{collections::VecDeque, sync::Arc};
 use bytes::Bytes;
 
 pub(in crate::log) use self::cuts::Cut;
+pub use self::options::DirOptions;
 use self::{gathered::Gathered, memory::HotBudget, noted::NotedOffsets, room::Room};
-pub use self::{options::DirOptions, room::ballast};
 use super::layout::{self, LogFile};
 use crate::{
     effect::*,

@@ -27,6 +27,7 @@ use crate::{
     effect::*,
     error::Fatal,
     ids::*,
+    rng::noise,
     sorted::{SortedMap, SortedSet},
     trace::Event,
     turn::Turn,
@@ -375,7 +376,7 @@ impl Recovery {
         write.push(WriteOp::Put { file: layout::BROKER_EPOCH.into(), bytes });
         write.extend(self.properties_to_write());
         if !self.has_kept_room {
-            let bytes = super::dir::ballast(self.options.kept_room.into());
+            let bytes = noise(self.options.kept_room.into());
             write.push(WriteOp::Put { file: layout::KEPT_ROOM.into(), bytes });
         }
         let stages = [Vec::new(), marker, cut, write].into_iter().enumerate();

@@ -8,6 +8,7 @@ mod cluster;
 mod digest;
 mod failures;
 mod lock;
+mod room;
 mod slice;
 mod storage;
 

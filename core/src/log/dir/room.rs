@@ -1,12 +1,10 @@
 //! Room kept back on a full disk, and how a read-only dir finds out that it may write again.
 
-use bytes::Bytes;
-
 use super::{DirState, LogDir, gathered::Gathered};
 use crate::{
     effect::{StorageErrorKind, WriteOp},
     log::{checkpoint, layout},
-    rng::Rng,
+    rng::noise,
     time::Instant,
 };
 
@@ -79,13 +77,6 @@ impl Room {
     }
 }
 
-/// Bytes that take their room. Zeros would not: browsers compress what they keep, and so do some file systems.
-pub fn ballast(len: u64) -> Bytes {
-    let (mut rng, mut bytes) = (Rng::new(1), vec![0; len as usize]);
-    bytes.chunks_mut(8).for_each(|word| word.copy_from_slice(&rng.next_u64().to_le_bytes()[..word.len()]));
-    bytes.into()
-}
-
 fn frees(op: &WriteOp) -> bool {
     !matches!(op, WriteOp::Append { .. } | WriteOp::Put { .. })
 }
@@ -118,7 +109,7 @@ impl LogDir {
     /// The commit after which appends are taken again: it writes as much as failed, takes that back to the kept room,
     /// and raises the epoch, because what was appended and lost in the old one may have been seen.
     pub(super) fn probe(&self) -> Option<Gathered> {
-        let put = |len: u64| WriteOp::Put { file: layout::KEPT_ROOM.into(), bytes: ballast(len) };
+        let put = |len: u64| WriteOp::Put { file: layout::KEPT_ROOM.into(), bytes: noise(len) };
         let kept = u64::from(self.options.kept_room);
         let mut work = Gathered { sync: true, ..Gathered::default() };
         work.ops = vec![
