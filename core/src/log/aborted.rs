@@ -39,6 +39,10 @@ impl AbortedTransactions {
         self.0.iter()
     }
 
+    pub(super) fn has_marker_at(&self, offset: Offset) -> bool {
+        self.0.binary_search_by_key(&offset, |aborted| aborted.last_offset).is_ok()
+    }
+
     pub fn push(&mut self, aborted: AbortedTransaction) {
         self.0.push(aborted);
     }

@@ -1,5 +1,6 @@
 //! Reading one log back: its documents, the indexes of what is durable, then every batch from there on.
 
+mod aborts;
 mod segments;
 
 use std::{collections::VecDeque, sync::Arc, time::Duration};
@@ -23,7 +24,7 @@ use crate::{
         segment::Segment,
     },
     record::{BatchHeader, HEADER_BYTES},
-    sorted::SortedMap,
+    sorted::{SortedMap, SortedSet},
     time::Timestamp,
     trace::event::Mended,
 };
@@ -89,8 +90,10 @@ pub(super) struct LogRecovery {
     is_new: bool,
     epochs: LeaderEpochs,
     producers: ProducerState,
-    /// What the transaction indexes of segments that are not yet read say.
+    /// What the transaction indexes say, by their segments.
     aborted: SortedMap<Offset, AbortedTransactions>,
+    /// Producers whose records were read below the snapshot, and no marker behind them yet.
+    in_transaction: SortedSet<ProducerId>,
     /// Segments not yet begun: base offset and length of the log file.
     waiting: VecDeque<(Offset, u64)>,
     segments: Vec<Segment>,
@@ -99,6 +102,8 @@ pub(super) struct LogRecovery {
     has_read_batches: bool,
     cut: Vec<WriteOp>,
     write: Vec<WriteOp>,
+    /// How many of those two were there before any segment was looked at.
+    before_segments: (usize, usize),
     bytes_scanned: u64,
     bytes_cut: u64,
     mended: Vec<Mended>,
@@ -147,12 +152,14 @@ impl LogRecovery {
             epochs: LeaderEpochs::default(),
             producers: ProducerState::new(options.producer_expiration),
             aborted: SortedMap::new(),
+            in_transaction: SortedSet::default(),
             waiting: VecDeque::new(),
             segments: Vec::new(),
             next_offset: 0,
             has_read_batches: false,
             cut: Vec::new(),
             write: Vec::new(),
+            before_segments: (0, 0),
             bytes_scanned: 0,
             bytes_cut: 0,
             mended: Vec::new(),

@@ -82,7 +82,12 @@ fn what_was_aborted_is_known_however_often_its_mending_is_broken_off() {
             |file| matches!(file, LogFile::TransactionIndex(0) | LogFile::TimeIndex(0) | LogFile::Index(0));
         files(disk, is_of_first).iter().for_each(|file| disk.lose(file));
     };
-    for damage in [with_zeros, as_in_a_swap] {
+    let without_indexes_of_the_last = |disk: &mut Disk| {
+        let last = files(disk, |file| matches!(file, LogFile::Log(_))).pop().expect("a segment");
+        let is_its_index = |file: &&FileName| file.starts_with(last.trim_end_matches("log")) && file.ends_with("index");
+        disk.names().iter().filter(is_its_index).for_each(|file| disk.lose(file));
+    };
+    for damage in [with_zeros, as_in_a_swap, without_indexes_of_the_last] {
         for seed in (0..1_000).step_by(50) {
             let Follower { mut world, batches, .. } = filled(seed);
             damage(&mut world.disk);

@@ -10,7 +10,6 @@ use crate::{
     error::Fatal,
     ids::*,
     log::{
-        aborted::AbortedTransactions,
         index::{OffsetIndex, TimeIndex},
         layout::{self, LogFile},
         leader_epoch::LeaderEpochs,
@@ -25,6 +24,7 @@ use crate::{
 impl LogRecovery {
     /// Decides which segments there are and from where on they are read.
     pub(super) fn enter_segments(&mut self) -> Result<(), Fatal> {
+        self.before_segments = (self.cut.len(), self.write.len());
         let of_log =
             |(file, len): (&LogFile, &u64)| if let LogFile::Log(base) = file { Some((*base, *len)) } else { None };
         let mut found: VecDeque<(Offset, u64)> = self.files.iter().filter_map(of_log).collect();
@@ -114,12 +114,13 @@ impl LogRecovery {
             }
             Some(times) if is_durable && !times.is_empty() => {
                 segment.restore(offsets, times, len);
-                *segment.aborted_mut() = self.aborted.remove(&segment.base_offset()).unwrap_or_default();
+                *segment.aborted_mut() = self.aborted.get(&segment.base_offset()).cloned().unwrap_or_default();
                 self.segments.push(segment);
                 self.next_offset = next.unwrap_or(self.next_offset);
                 self.enter_next_segment()?;
             }
-            Some(times) if !is_durable => {
+            // The first entry of the one comes with that of the other.
+            Some(times) if !is_durable && (offsets.is_empty() || !times.is_empty()) => {
                 segment.restore(offsets, times, len);
                 let position = segment.rewind(self.read_from);
                 self.enter_scan(segment, len, position);
@@ -149,7 +150,7 @@ impl LogRecovery {
     pub(super) fn on_scanned(&mut self, mut scan: Box<Scan>, bytes: Bytes) -> Result<(), Fatal> {
         let before = scan.segment.size();
         let epoch_max = self.epoch_max.unwrap_or(LeaderEpoch::MAX);
-        let mut aborted = Vec::new();
+        let (base, mut aborted, mut is_abort_lost) = (scan.segment.base_offset(), Vec::new(), false);
         let scanned = scan.read(bytes, |batch| {
             let header = batch.header();
             if header.partition_leader_epoch > epoch_max {
@@ -161,11 +162,16 @@ impl LogRecovery {
                     let marker = TransactionMarker::of_batch(batch);
                     let ended = self.producers.update(header, marker.as_ref(), self.now).ended();
                     aborted.extend(self.producers.aborted(ended));
+                } else if header.is_transactional() && header.base_offset >= self.start {
+                    is_abort_lost |= self.is_abort_lost(base, batch);
                 }
                 return true;
             }
             false
         });
+        if is_abort_lost {
+            return self.read_all_anew();
+        }
         aborted.into_iter().for_each(|aborted| scan.segment.aborted_mut().push(aborted));
         self.bytes_scanned += scan.segment.size() - before;
         match scanned {
@@ -175,8 +181,7 @@ impl LogRecovery {
             }
             Scanned::Misled => {
                 self.note_mended(Mended::IndexMisled);
-                let (base, len) = (scan.segment.base_offset(), scan.len());
-                self.enter_scan(Segment::new(&self.dir, base, self.now), len, 0);
+                self.enter_scan(Segment::new(&self.dir, base, self.now), scan.len(), 0);
                 Ok(())
             }
             Scanned::Damaged(why) => Err(self.fatal(format!("{}: {why}", scan.segment.log_file()))),
@@ -220,24 +225,6 @@ impl LogRecovery {
         self.mend_aborted(&mut segment);
         self.segments.push(segment);
         self.enter_next_segment()
-    }
-
-    /// What the transaction index says of batches that the producers' snapshot includes stands; all else was read again.
-    fn mend_aborted(&mut self, segment: &mut Segment) {
-        let base = segment.base_offset();
-        let found = self.aborted.remove(&base).unwrap_or_default();
-        let mut all = found.clone();
-        all.truncate_offsets(self.snapshot);
-        segment.aborted().iter().for_each(|aborted| all.push(*aborted));
-        let kept = all.common(&found);
-        let (file, len) = (LogFile::TransactionIndex(base), u64::from(kept) * AbortedTransactions::ENTRY_BYTES);
-        if kept < all.count() {
-            // At once, and before the time index vouches for it: one that is too short cannot be told from one that is whole.
-            self.cut.push(WriteOp::Put { file: layout::path(&self.dir, file), bytes: all.encode_from(0) });
-        } else if self.files.get(&file).is_some_and(|found| *found > len) {
-            self.cut.push(WriteOp::Truncate { file: layout::path(&self.dir, file), len });
-        }
-        *segment.aborted_mut() = all;
     }
 
     /// Segments that lie in the one before: the end came when compaction had put it in their place, and they were not removed yet.
