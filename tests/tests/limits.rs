@@ -19,8 +19,9 @@ struct Running {
 impl Running {
     fn start(brokers: u16, controllers: u16) -> Self {
         let (configs, racks) = (Vec::new(), Vec::new());
+        let voters = (brokers > 1).then_some(1);
         let options =
-            ClusterOptions { brokers, controllers, voters: 1, port: 0, dir: None, program: None, configs, racks };
+            ClusterOptions { brokers, controllers, voters, port: 0, dir: None, program: None, configs, racks };
         let (tell, told) = mpsc::channel();
         let cluster = Cluster::start(options, Arc::new(move |told| _ = tell.send(told))).unwrap();
         let mut running = Self { cluster, told };

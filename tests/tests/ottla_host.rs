@@ -162,7 +162,7 @@ fn a_data_directory_is_for_the_quorum_that_it_was_made_with() {
     program.stop();
     refuse(on(several.path(), "--brokers 2 --controllers 1"), "made with `--voters 2`, not with `--brokers 2 --c");
     refuse(on(several.path(), "--brokers 3"), "made with `--voters 2`, not with `--voters 3`");
-    refuse(on(several.path(), "--brokers 1"), "made for several brokers");
+    refuse(on(several.path(), "--brokers 1"), "made with `--voters 2`, not for one broker on its own");
     // It may grow, and any log dir says which cluster it is.
     std::fs::rename(several.path().join("broker-1"), one.path().join("aside")).unwrap();
     let id = |dir: &Path| std::fs::read_to_string(dir.join("meta.properties")).unwrap();

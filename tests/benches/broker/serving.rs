@@ -65,7 +65,7 @@ fn three() -> Cluster {
     let options = ClusterOptions {
         brokers: 3,
         controllers: 0,
-        voters: 3,
+        voters: Some(3),
         port: 0,
         dir: None,
         program: None,

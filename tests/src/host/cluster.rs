@@ -19,11 +19,11 @@ pub struct ClusterOptions {
     pub brokers: u16,
     /// Nodes that vote and keep no partitions, numbered behind the brokers. Without any, brokers vote.
     pub controllers: u16,
-    /// The first so many brokers that vote then; 1 to as many as there are.
-    pub voters: u16,
+    /// The first so many brokers that vote then; 1 to as many as there are. `None`, of a single broker: it is on its own (decision 4).
+    pub voters: Option<u16>,
     /// Of the first broker's clients; the others' follow. 0: any free ones.
     pub port: u16,
-    /// `None`: in memory. Several brokers have a directory each in it, `broker-1` and so on; one has all of it.
+    /// `None`: in memory. Brokers have a directory each in it, `broker-1` and so on; one on its own has all of it.
     pub dir: Option<PathBuf>,
     /// Each broker is a process of this program, which understands `BrokerArguments`; it needs a `dir`. `None`: a thread.
     pub program: Option<PathBuf>,
@@ -60,7 +60,7 @@ pub struct Cluster {
     /// Those that run on threads of this process.
     neighbours: Neighbours,
     on_told: OnTold,
-    /// Of several nodes that keep files.
+    /// Of a quorum's nodes that keep files.
     dir: Option<ClusterDir>,
 }
 
@@ -93,16 +93,17 @@ impl Cluster {
         // Whoever starts knows where all the others are.
         let peers = ports.iter().zip(1..).map(|((_, peers), id)| (BrokerId(id), address_of(peers.address())));
         let peers: Vec<(BrokerId, Address)> = peers.collect();
-        let voting = if controllers == 0 { 0..voters } else { brokers..brokers + controllers };
-        let quorum = match controllers {
-            0 => format!("--voters {voters}"),
-            _ => format!("--brokers {brokers} --controllers {controllers}"),
+        let (voting, quorum) = match controllers {
+            0 => voters.map(|voters| (0..voters, format!("--voters {voters}"))).unzip(),
+            _ => {
+                (Some(brokers..brokers + controllers), Some(format!("--brokers {brokers} --controllers {controllers}")))
+            }
         };
         let shared = match &dir {
-            Some(dir) => ClusterDir::open(dir, (peers.len() > 1).then_some(&quorum)).map_err(CannotStart::Storage)?,
+            Some(dir) => ClusterDir::open(dir, quorum.as_deref()).map_err(CannotStart::Storage)?,
             None => None,
         };
-        let membership = (peers.len() > 1).then(|| Membership {
+        let membership = voting.map(|voting| Membership {
             cluster_id: shared.as_ref().and_then(|dir| dir.cluster_id.clone()).unwrap_or_else(new_cluster_id),
             peers,
             voters: voting.map(|index| BrokerId(i32::from(index) + 1)).collect(),

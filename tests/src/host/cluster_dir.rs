@@ -39,9 +39,14 @@ impl ClusterDir {
         let cluster_id = cluster_id(path).map_err(|why| cannot(why.to_string()))?;
         let before = cluster_id.as_ref().and_then(|_| fs::read_to_string(path.join(QUORUM)).ok());
         match (quorum, before.as_deref().map(str::trim)) {
-            (None, _) if cluster_id.is_some() => return Err(cannot("it was made for several brokers".to_owned())),
+            (None, Some(before)) => {
+                return Err(cannot(format!("it was made with `{before}`, not for one broker on its own")));
+            }
+            (None, _) if cluster_id.is_some() => return Err(cannot("it was made for a metadata quorum".to_owned())),
             (None, _) => return Ok(None),
-            (Some(_), _) if path.join(CATALOG).exists() => return Err(cannot("it was made for one broker".to_owned())),
+            (Some(_), _) if path.join(CATALOG).exists() => {
+                return Err(cannot("it was made for one broker on its own".to_owned()));
+            }
             (Some(now), Some(before)) if now != before => {
                 return Err(cannot(format!("it was made with `{before}`, not with `{now}`")));
             }

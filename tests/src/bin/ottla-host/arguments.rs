@@ -30,7 +30,8 @@ pub struct ClusterArguments {
     /// How many brokers
     #[arg(long, default_value_t = 1)]
     brokers: u16,
-    /// How many of them vote in the metadata quorum: three of three and more, one of two, if not told
+    /// How many of them vote in the metadata quorum: three of three and more, one of two, if not told. A single broker has a
+    /// quorum, and with it features and quotas, only if told
     #[arg(long)]
     voters: Option<u16>,
     /// So many nodes more, numbered behind the brokers, vote in their place and keep no partitions
@@ -74,8 +75,8 @@ impl ClusterArguments {
         if controllers > BROKERS_MAX || (controllers > 0 && self.voters.is_some()) {
             return Err(format!("controllers vote, all of them and nobody else, and there are at most {BROKERS_MAX}"));
         }
-        let voters = self.voters.unwrap_or(if brokers < 3 { 1 } else { 3 });
-        if !(1..=brokers).contains(&voters) {
+        let voters = self.voters.or((brokers > 1).then_some(if brokers < 3 { 1 } else { 3 }));
+        if let Some(voters) = voters.filter(|voters| !(1..=brokers).contains(voters)) {
             return Err(format!("of {brokers} brokers at least one votes and at most all do: --voters {voters}"));
         }
         let dir = match (self.storage, self.data) {
