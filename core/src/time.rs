@@ -30,7 +30,7 @@ impl Add<Duration> for Instant {
     type Output = Self;
 
     fn add(self, duration: Duration) -> Self {
-        Self(self.0.saturating_add(duration.as_micros() as u64))
+        Self(self.0.saturating_add(u64::try_from(duration.as_micros()).unwrap_or(u64::MAX)))
     }
 }
 
@@ -54,4 +54,15 @@ impl fmt::Display for Timestamp {
 pub struct Now {
     pub monotonic: Instant,
     pub wall: Timestamp,
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// A config may say so. Its microseconds are a multiple of 2^64.
+    #[test]
+    fn what_is_due_after_longer_than_can_be_counted_is_never_due() {
+        assert_eq!(Instant(7) + Duration::from_millis(1 << 62), Instant(u64::MAX));
+    }
 }
