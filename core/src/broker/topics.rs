@@ -297,7 +297,8 @@ impl Topics {
             overrides.push(("unclean.leader.election.enable", "false".to_owned()));
         }
         let overrides = overrides.into_iter().map(|(name, value)| (name.to_owned(), value)).collect();
-        let brokers = self.catalog.told_brokers().iter().filter(|broker| !broker.is_fenced).count() as i16;
+        // Fewer replicas for a small cluster, not for one of which some are away: the topic is made once.
+        let brokers = self.catalog.told_brokers().len() as i16;
         NewTopic { partitions, replication_factor: replicas.min(brokers).max(1), overrides, ..new }
     }
 

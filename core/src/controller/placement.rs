@@ -75,9 +75,9 @@ impl Racks {
     fn new(image: &Image, rng: &mut Rng) -> Self {
         let mut named: SortedMap<Option<Arc<str>>, Rack> = SortedMap::new();
         let (mut brokers, mut unfenced) = (0, 0);
-        let usable =
-            image.brokers().values().filter(|broker| !broker.in_controlled_shutdown && broker.takes_replicas());
-        for broker in usable {
+        // One that has stopped is fenced like any other that is away.
+        let staying = image.brokers().values().filter(|broker| broker.is_fenced || !broker.in_controlled_shutdown);
+        for broker in staying.filter(|broker| broker.takes_replicas()) {
             let rack = named.entry(broker.rack.clone()).or_default();
             brokers += 1;
             unfenced += usize::from(!broker.is_fenced);
