@@ -82,20 +82,20 @@ impl ParkedProduce {
     /// Takes off what has happened. True if nothing is left to wait for.
     fn settle(&mut self, turn: &mut Turn<'_>, topics: &Topics) -> bool {
         let Self { ask, is_all, answer, awaited } = self;
-        awaited.retain(|awaited| match topics.partitions.get(awaited.id) {
-            Some(partition) if !partition.is_led() => {
-                answer.set_not_led(turn, *ask, awaited.place, topics.current_leader(awaited.id));
-                false
-            }
-            Some(partition) => {
+        awaited.retain(|awaited| match topics.partition(awaited.id.topic, awaited.id.partition) {
+            Ok(partition) => {
                 let reached = if *is_all { partition.high_watermark() } else { partition.committed_end() };
                 if reached >= awaited.end && *is_all && !partition.has_enough_in_sync() {
                     answer.set_failed(turn, *ask, awaited.place, ErrorCode::NotEnoughReplicasAfterAppend);
                 }
                 reached < awaited.end
             }
-            None => {
-                answer.set_failed(turn, *ask, awaited.place, ErrorCode::UnknownTopicOrPartition);
+            Err(ErrorCode::NotLeaderOrFollower) => {
+                answer.set_not_led(turn, *ask, awaited.place, topics.current_leader(awaited.id));
+                false
+            }
+            Err(error) => {
+                answer.set_failed(turn, *ask, awaited.place, error);
                 false
             }
         });
