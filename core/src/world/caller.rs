@@ -3,8 +3,9 @@
 
 use bytes::Bytes;
 use kafka_wire::{
-    CreatePartitionsRequest, DescribeTopicPartitionsRequest, FetchRequest, InitProducerIdRequest, KafkaRequest,
-    OffsetForLeaderEpochRequest, UpdateFeaturesRequest,
+    AlterPartitionReassignmentsRequest, CreatePartitionsRequest, DescribeTopicPartitionsRequest, ElectLeadersRequest,
+    FetchRequest, InitProducerIdRequest, KafkaRequest, OffsetForLeaderEpochRequest, UpdateFeaturesRequest,
+    alter_partition_reassignments_request::{ReassignablePartition, ReassignableTopic},
     create_partitions_request::CreatePartitionsTopic,
     describe_topic_partitions_request::TopicRequest,
     fetch_request::{FetchPartition, FetchTopic},
@@ -14,8 +15,13 @@ use kafka_wire::{
 
 use kafka_wire_core::KafkaEncode;
 
-use super::{swarm::Swarm, visitor::topic_name};
-use crate::{client::message::Head, rng::Rng, wire::Api};
+use super::{history::Key, swarm::Swarm, visitor::topic_name};
+use crate::{
+    client::message::Head,
+    config::topic::{OFFSETS_TOPIC, TRANSACTIONS_TOPIC},
+    rng::Rng,
+    wire::Api,
+};
 
 /// The last version that names topics.
 const FETCH_VERSION: i16 = 12;
@@ -61,6 +67,36 @@ pub(super) fn frames(swarm: &Swarm, rng: &mut Rng) -> Vec<Bytes> {
         _ => fetch(topic, partition, rng),
     };
     frame.into_iter().collect()
+}
+
+/// A partition is moved, a coordinator's too, or its move is called off; or the preferred leaders are elected. It keeps the number
+/// of its replicas, on which the world counts.
+pub(super) fn reassignment(swarm: &Swarm, key: Key, rng: &mut Rng) -> Vec<Bytes> {
+    let mut brokers: Vec<i32> = (1..=swarm.brokers as i32).collect();
+    let (topic, count) = match rng.below(6) {
+        0 => (OFFSETS_TOPIC.to_owned(), swarm.config.offsets_replication_factor),
+        1 => (TRANSACTIONS_TOPIC.to_owned(), swarm.config.transactions_replication_factor),
+        _ => (topic_name(key.topic), swarm.replicas),
+    };
+    let mut row = ReassignablePartition::default();
+    row.partition_index = key.partition;
+    row.replicas = match rng.below(5) {
+        0 => {
+            let mut request = ElectLeadersRequest::default();
+            (request.topic_partitions, request.timeout_ms) = (None, TIMEOUT_MS);
+            return frame(Api::ElectLeaders, 2, &request).into_iter().collect();
+        }
+        1 => None,
+        _ => {
+            let count = brokers.len().min(count as usize);
+            Some((0..count).map(|_| brokers.swap_remove(rng.below(brokers.len() as u64) as usize)).collect())
+        }
+    };
+    let mut topics = ReassignableTopic::default();
+    (topics.name, topics.partitions) = (topic.into(), vec![row]);
+    let mut request = AlterPartitionReassignmentsRequest::default();
+    (request.topics, request.timeout_ms) = (vec![topics], TIMEOUT_MS);
+    frame(Api::AlterPartitionReassignments, 0, &request).into_iter().collect()
 }
 
 /// K7: the metadata log is to name its voters.

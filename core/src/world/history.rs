@@ -84,10 +84,10 @@ pub struct History {
     transfers: Runs<Arc<Transfer>>,
     /// Values that were given to those who read what is committed, and when.
     committed_reads: Runs<(Instant, Key, u64)>,
-    /// Logs of which nothing is promised: their files were damaged.
+    /// Logs of which nothing is promised: their files were damaged, or a script has deleted them.
     forgotten: SortedSet<Key>,
-    /// A loss of power may have taken acknowledged records, by what the row promises.
-    pub may_have_lost: bool,
+    /// Why the records were not taken that were sent when all was settled.
+    pub(super) last_refusals: Vec<(Key, ClientError)>,
     /// Who gave up on the end of his last transaction, after everything was healed, and what he was told last.
     pub stuck_mover: Option<(u32, ClientError)>,
 }
@@ -111,6 +111,26 @@ impl History {
 
     pub(super) fn transfers(&self) -> impl Iterator<Item = &Transfer> {
         self.transfers.iter().map(|transfer| &**transfer)
+    }
+
+    /// Where each value stands by its acknowledgement.
+    pub(super) fn acknowledged(&self) -> impl Iterator<Item = ((Key, u64), Offset)> {
+        let sends = self.recorded().filter_map(|recorded| match &recorded.operation {
+            Operation::Send { key, values, outcome: Outcome::Acknowledged(base), .. } => Some((*key, values, *base)),
+            _ => None,
+        });
+        sends.flat_map(|(key, values, base)| values.iter().map(move |value| (key, *value)).zip(base..))
+    }
+
+    /// Logs that took records, and that the last readers did not get through.
+    pub(super) fn unread(&self) -> impl Iterator<Item = Key> {
+        let mut unread: SortedSet<Key> = self.acknowledged().map(|((key, _), _)| key).collect();
+        for recorded in self.recorded() {
+            if let Operation::Read { key, .. } = &recorded.operation {
+                unread.remove(key);
+            }
+        }
+        unread.into_iter().filter(|key| !self.is_forgotten(*key))
     }
 
     /// The cluster is another one: nothing that was seen says anything of it.

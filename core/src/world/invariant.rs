@@ -5,12 +5,14 @@
 
 mod bounds;
 mod damage;
+mod end;
 mod exchange;
 mod files;
 mod ghost;
 mod groups;
 mod in_sync;
 mod logs;
+mod losses;
 mod memory;
 mod quorum;
 mod repeat;
@@ -26,13 +28,10 @@ use self::{
     replication::ReplicationGhost, transactions::TransactionGhost,
 };
 use super::{
-    Phase,
     fault::Fault,
-    history::History,
     mark,
     server::Server,
     swarm::{Row, Swarm},
-    visitor::Visitor,
 };
 use crate::{
     client::{ClientAnswer, ClientError},
@@ -109,8 +108,8 @@ impl Invariants {
             ghosts: SortedMap::new(),
             quorum: QuorumGhost::new(swarm),
             servers: swarm.brokers,
-            replication: ReplicationGhost::new(swarm.replicas, swarm.config.min_in_sync_replicas),
-            exchanges: Exchanges::new(swarm.replicas > 1),
+            replication: ReplicationGhost::new(swarm),
+            exchanges: Exchanges::new(swarm.is_replicated()),
             groups: GroupGhost::default(),
             transactions: TransactionGhost::default(),
             memory: SortedMap::new(),
@@ -200,7 +199,7 @@ impl Invariants {
                 self.expect(now, result);
             }
         }
-        let result = self.replication.check_in_sync(servers);
+        let result = self.replication.check_in_sync(servers, |server| self.damage.is_on(server));
         self.expect(now, result);
         let result = self.exchanges.settle(now, servers);
         self.expect(now, result);
@@ -240,9 +239,7 @@ impl Invariants {
 
     fn ghost(&mut self, index: u32, id: TopicPartition) -> &mut Ghost {
         let ghost = self.ghosts.entry((index, id)).or_default();
-        if self.replication.is_compacted(id) {
-            ghost.begin_compaction();
-        }
+        ghost.set_compacted_to(self.replication.compacted_to(id));
         ghost
     }
 
@@ -250,25 +247,32 @@ impl Invariants {
     /// logs where it is a document of the broker's. Gives topics and partitions; nothing for all of them.
     pub(super) fn on_damaged(&mut self, server: u32, file: &str) -> Option<(String, PartitionIndex)> {
         self.damage.add(server, file);
-        self.replication.on_loss(server);
+        self.on_unseen_loss(server);
         self.quorum.forget(server);
         let (topic, partition) = layout::parse_partition_dir(layout::parse(file)?.0)?;
         Some((topic.to_owned(), partition))
     }
 
-    /// A broker is without something that it had. True if more was lost by now than is promised to survive.
-    pub(super) fn on_loss(&mut self, server: u32) -> bool {
-        self.replication.on_loss(server);
-        self.replication.may_have_lost()
+    /// A broker may be without something that it had acknowledged. Others may have it.
+    pub(super) fn on_loss(&mut self, server: u32) {
+        let own = self.ghosts.keys().filter(|(of, _)| *of == server);
+        own.for_each(|(_, id)| self.replication.losses.suspect(*id, server));
+    }
+
+    /// The same, where no log will show what is gone: it cannot be read, or nobody is left who could lead it.
+    fn on_unseen_loss(&mut self, server: u32) {
+        self.on_loss(server);
+        let own = self.ghosts.keys().filter(|(of, _)| *of == server);
+        own.for_each(|(_, id)| _ = self.replication.losses.excuse(*id));
     }
 
     /// K5: the broker's disk is another, empty one. True if nothing is damaged on those that stay.
     pub(super) fn on_disk_replaced(&mut self, server: u32) -> bool {
         self.mark("disk replaced");
+        self.on_unseen_loss(server);
         self.damage.forget(server);
         self.ghosts.retain(|(of, _), _| *of != server);
         self.quorum.forget(server);
-        self.replication.on_loss(server);
         self.damage.is_none()
     }
 
@@ -295,7 +299,7 @@ impl Invariants {
             own.for_each(|(_, ghost)| ghost.lose_power(self.row));
             if self.row == Row::CommitRelaxed {
                 self.quorum.forget(index);
-                self.replication.promise_nothing();
+                self.replication.losses.lose_all();
             }
         }
         // If it had not opened its dir, the promises of the life before stand.
@@ -333,121 +337,6 @@ impl Invariants {
         // A member ends when the leader contradicts what was committed.
         let code = if why.file == METADATA_TOPIC { "Q6" } else { "S1" };
         self.violated(now, code, format!("server {server} cannot go on with its log dir: {why}"));
-    }
-
-    pub(super) fn on_healed(&mut self, now: Instant) {
-        self.quorum.on_healed(now);
-    }
-
-    /// Whether the members of a cluster know who leads it, and all the same, and every replica is in sync.
-    pub(super) fn is_settled(&mut self, now: Instant, servers: &[Server]) -> bool {
-        self.check_settled(now, servers).is_ok()
-    }
-
-    fn check_settled(&mut self, now: Instant, servers: &[Server]) -> Checked {
-        self.quorum.check_settled(servers)?;
-        let is_damaged = |server: &Server, id| self.damage.is_in_log(server, id);
-        in_sync::check_settled(servers, is_damaged)?;
-        if self.are_decisions_kept() {
-            transactions::check_settled(servers)?;
-        }
-        bounds::check(now, servers, is_damaged)
-    }
-
-    /// A coordinator that lost what it had decided of a transaction may decide otherwise, or never.
-    fn are_decisions_kept(&self) -> bool {
-        self.damage.is_none() && !self.replication.may_have_lost()
-    }
-
-    /// Whether the members have read everything once, after all was healed, or whether that may never be.
-    pub(super) fn has_group_read(&mut self, swarm: &Swarm, servers: &[Server]) -> bool {
-        if !self.has_group_read && matches!(groups::check_read(swarm, servers), Ok(true)) {
-            self.has_group_read = true;
-            self.mark("group read to its end");
-        }
-        self.has_group_read || !self.must_group_read(swarm)
-    }
-
-    /// Readers of what is committed wait for every transaction's end, and there is none of one whose coordinator lost it.
-    fn must_group_read(&self, swarm: &Swarm) -> bool {
-        self.damage.is_none() && (swarm.movers == 0 || self.are_decisions_kept())
-    }
-
-    fn expect_group_read(&mut self, now: Instant, swarm: &Swarm, servers: &[Server]) {
-        if !self.has_group_read && self.must_group_read(swarm) {
-            let result = groups::check_read(swarm, servers).map(|_| ());
-            self.expect(now, result);
-        }
-    }
-
-    /// L3, L10: after everything was healed, everybody is answered. Members of a group ask for as long as they are there: what keeps
-    /// them is what is wrong then. True: nothing is wrong, and still it will not come to an end.
-    pub(super) fn is_over(
-        &mut self,
-        now: Instant,
-        phase: Phase,
-        swarm: &Swarm,
-        servers: &[Server],
-        visitors: &[Visitor],
-    ) -> bool {
-        if phase == Phase::Reading && visitors.iter().all(|visitor| visitor.is_quiet() && visitor.has_read_all()) {
-            self.violated(now, "P2", "nobody asks any more, and somebody waits".to_owned());
-        }
-        // Whoever needs a coordinator whose log is damaged waits until another broker leads it.
-        let is_held_up = |server: &Server| {
-            let broker = server.node.as_ref().and_then(|node| node.broker()).into_iter();
-            let mut loading =
-                broker.flat_map(|broker| broker.groups().loading().chain(broker.transactions().loading()));
-            loading.any(|id| self.damage.is_in_log(server, id))
-        };
-        if servers.iter().any(is_held_up) {
-            self.mark("a coordinator cannot read its log");
-            return true;
-        }
-        if self.replication.may_have_lost() && in_sync::is_coordinator_lost(servers) {
-            self.mark("a coordinator waits for an unclean election");
-            let result = self.check_settled(now, servers);
-            self.expect(now, result);
-            return true;
-        }
-        if phase != Phase::Over {
-            let waiting: u32 = visitors.iter().map(|visitor| visitor.client.unanswered()).sum();
-            if waiting == 0 || visitors.iter().all(Visitor::has_ended_work) {
-                self.expect_group_read(now, swarm, servers);
-                let result = self.check_settled(now, servers);
-                self.expect(now, result);
-            }
-            let first = visitors.iter().find_map(Visitor::waits_for).unwrap_or_default();
-            let what = format!("{waiting} calls are not answered long after everything was healed: {first}");
-            self.violated(now, "L3", what);
-        }
-        false
-    }
-
-    pub(super) fn at_the_end(&mut self, now: Instant, swarm: &Swarm, servers: &[Server], history: &History) {
-        for server in servers {
-            let parked = server.node.as_ref().and_then(|node| node.broker()).map(|broker| broker.parked());
-            if parked.is_some_and(|parked| parked.has_clients()) {
-                self.violated(now, "P2", format!("nobody asks any more, and somebody waits: {parked:?}"));
-            }
-        }
-        let result = self.check_settled(now, servers);
-        self.expect(now, result);
-        servers.iter().for_each(|server| self.check_logs(now, server));
-        if self.damage.is_none() {
-            let result = servers.iter().try_for_each(groups::check_replay);
-            self.expect(now, result);
-        }
-        // What was under way for long may have come after that.
-        self.expect_group_read(now, swarm, servers);
-        if self.are_decisions_kept() && !history.may_have_lost {
-            let result = transactions::check_ended(swarm, servers, history);
-            self.expect(now, result);
-        }
-        let anomalies = history.check(self.row, |value| swarm.key_of(value));
-        if let Some(first) = anomalies.first() {
-            self.violated(now, first.code, format!("{} ({} in all)", first.what, anomalies.len()));
-        }
     }
 }
 

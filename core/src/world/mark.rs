@@ -50,6 +50,8 @@ pub const MARKS: &[&str] = &[
     "a coordinator cannot read its log",
     "a coordinator waits for an unclean election",
     "damage in a log that is open",
+    "something was lost or damaged, as it may be",
+    "transactions were checked to their ends",
     // Why a request waited, and that one waited in vain.
     "more-bytes",
     "cold-read",

@@ -14,9 +14,10 @@ use super::{
     invariant::Loss,
     network::Peer,
     schedule::{Dialler, Occurrence},
+    visitor::topic_name,
 };
 use crate::{
-    client::{ClientAnswer, ClientCall},
+    client::{ClientAnswer, ClientCall, Question},
     effect::*,
     ids::DialId,
     machine::Machine,
@@ -26,6 +27,12 @@ impl World {
     pub(super) fn happen(&mut self, occurrence: Occurrence) {
         match occurrence {
             Occurrence::Start { server } => self.start(server),
+            Occurrence::Overdue { server, life } => {
+                let found = &self.servers[server as usize];
+                if let Some(down) = found.stopping.filter(|_| found.life == life) {
+                    self.take_down(server, false, down);
+                }
+            }
             Occurrence::Beat { visitor } => self.beat(visitor),
             Occurrence::Dial { dialler, dial, address } => self.dial(dialler, dial, &address),
             Occurrence::Refused { dialler, dial } => self.refuse(dialler, dial),
@@ -49,6 +56,7 @@ impl World {
             Occurrence::Deadline => {
                 let swarm = &self.scenario.swarm;
                 if self.invariants.is_over(self.now, self.phase, swarm, &self.servers, &self.visitors) {
+                    self.invariants.check_what_was_seen(self.now, swarm, &self.servers, &self.history);
                     self.phase = Phase::Over;
                     self.note_phase();
                 }
@@ -57,10 +65,6 @@ impl World {
     }
 
     fn start(&mut self, index: u32) {
-        if self.servers[index as usize].is_stopping {
-            // It had its time to stop.
-            self.crash(index, false);
-        }
         if self.servers[index as usize].node.is_some() {
             return;
         }
@@ -122,6 +126,11 @@ impl World {
             return self.hand_to_script(input);
         }
         self.note_asked(index, &input);
+        if let Input::Call(ClientCall::Ask { question: Question::DeleteTopics { topics }, .. }) = &input {
+            let swarm = &self.scenario.swarm;
+            let deleted = swarm.keys().filter(|key| topics.contains(&topic_name(key.topic)));
+            deleted.for_each(|key| self.history.forget(key));
+        }
         let visitor = &mut self.visitors[index as usize];
         let mut effects = Vec::new();
         visitor.client.handle(Clock::default().now(self.now), input, &mut effects);
@@ -160,6 +169,7 @@ impl World {
             NodeAnswer::Stopped => {
                 let server = &mut self.servers[index as usize];
                 self.invariants.on_ended(server, Loss::Nothing);
+                self.schedule.push(self.now + server.stopping.unwrap_or_default(), Occurrence::Start { server: index });
                 self.end(index);
             }
             NodeAnswer::CannotOpen(_) if self.servers[index as usize].storage.has_failed => {

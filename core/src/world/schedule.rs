@@ -36,6 +36,11 @@ pub(super) enum Occurrence {
     Start {
         server: u32,
     },
+    /// That life of a broker has had its time to stop.
+    Overdue {
+        server: u32,
+        life: u32,
+    },
     /// A visitor may do its next thing.
     Beat {
         visitor: u32,

@@ -1,6 +1,6 @@
 //! A broker process, its disk and its clock, across its lives.
 
-use std::collections::VecDeque;
+use std::{collections::VecDeque, time::Duration};
 
 use super::{
     address,
@@ -37,8 +37,8 @@ pub struct Server {
     pub(super) options: NodeOptions,
     /// It said that it serves, in this life.
     pub(super) is_ready: bool,
-    /// A clean shutdown is under way.
-    pub(super) is_stopping: bool,
+    /// A clean shutdown is under way, after which it is down for so long.
+    pub(super) stopping: Option<Duration>,
     /// Nothing happens in it until then.
     pub(super) paused_until: Instant,
     /// Connections that it does not read for now.
@@ -94,8 +94,8 @@ impl ServerState {
 /// How storage feels today.
 #[derive(Clone, Debug, Default)]
 pub(super) struct StorageMood {
-    /// The next calls fail like this and are not done, first the next.
-    pub failing: VecDeque<StorageErrorKind>,
+    /// So many calls fail like this and are not done, first the next.
+    pub failing: VecDeque<(u32, StorageErrorKind)>,
     /// Single calls that go wrong, by their number.
     pub at_call: SortedMap<u64, CallFault>,
     /// The next commit's outcome is unknown.
@@ -125,6 +125,14 @@ pub(super) struct StorageMood {
 }
 
 impl StorageMood {
+    /// How the next call fails, if it does.
+    pub fn next_failure(&mut self) -> Option<StorageErrorKind> {
+        while self.failing.pop_front_if(|(calls, _)| *calls == 0).is_some() {}
+        let (calls, kind) = self.failing.front_mut()?;
+        *calls -= 1;
+        Some(*kind)
+    }
+
     /// Everything is well. Says whether it was gone, which only opening it again ends.
     pub fn heal(&mut self) -> bool {
         let Self { is_gone, is_volatile, calls, has_failed, .. } = *self;
@@ -177,7 +185,7 @@ impl Server {
             clock: swarm.draw_clock(rng),
             options,
             is_ready: false,
-            is_stopping: false,
+            stopping: None,
             paused_until: Instant(0),
             unread: SortedSet::new(),
             waiting: VecDeque::new(),
@@ -219,7 +227,7 @@ impl Server {
             self.is_replaced |= self.storage.is_volatile;
             self.past_digest = self.past_digest.rotate_left(13) ^ node.trace().digest();
         }
-        (self.is_ready, self.is_stopping) = (false, false);
+        (self.is_ready, self.stopping) = (false, None);
         self.unread.clear();
         self.waiting.clear();
         self.in_flight.clear();
@@ -230,19 +238,19 @@ impl Server {
     pub(super) fn is_listening(&self, listener: Listener) -> bool {
         match listener {
             Listener::Client => self.is_serving(),
-            Listener::Broker => self.node.is_some() && !self.is_stopping,
+            Listener::Broker => self.node.is_some() && self.stopping.is_none(),
         }
     }
 
     pub fn is_serving(&self) -> bool {
-        self.is_ready && !self.is_stopping && self.node.is_some()
+        self.is_ready && self.stopping.is_none() && self.node.is_some()
     }
 
     pub fn state(&self, now: Instant) -> ServerState {
         match &self.node {
             None => ServerState::Down,
             Some(_) if now < self.paused_until => ServerState::Paused,
-            Some(_) if self.is_stopping => ServerState::Stopping,
+            Some(_) if self.stopping.is_some() => ServerState::Stopping,
             Some(_) if self.is_ready => ServerState::Serving,
             Some(_) => ServerState::Opening,
         }

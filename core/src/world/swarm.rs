@@ -5,6 +5,7 @@ use std::time::Duration;
 use super::{
     clock::Clock,
     fault::{self, FAULTS, Fault, LOSSY},
+    history::Key,
 };
 use crate::{
     broker::{
@@ -160,8 +161,9 @@ impl ClusterTimes {
 }
 
 /// What a visitor can be up to: it produces; reads; makes, changes and deletes topics that come and go; deletes records
-/// and changes configs of topics that stay; asks what there is; calls what its client does not know of.
-pub const WORK: [&str; 6] = ["send", "poll", "churn", "administer", "ask", "call"];
+/// and changes configs of topics that stay; asks what there is; calls what its client does not know of; moves their partitions and
+/// has leaders elected.
+pub const WORK: [&str; 7] = ["send", "poll", "churn", "administer", "ask", "call", "reassign"];
 
 impl Swarm {
     /// A world in which nothing happens that nobody asked for.
@@ -260,7 +262,23 @@ impl Swarm {
             first_sequence: if rng.below(3) == 0 { Sequence::MAX - rng.below(40) as Sequence } else { 0 },
         };
         drawn.cluster = ClusterTimes::draw(seed, drawn.latency, drawn.storage);
+        // Where records are deleted all the time, few are left for the last readers.
+        drawn.work.retain(|work| !matches!(*work, "administer" | "reassign") || rng.below(2) == 0);
         drawn
+    }
+
+    pub(super) fn is_reassigning(&self) -> bool {
+        self.voters > 0 && self.work.contains(&"reassign")
+    }
+
+    /// Whether a partition may be on more than one broker, if only while it is moved.
+    pub(super) fn is_replicated(&self) -> bool {
+        self.replicas > 1 || self.is_reassigning()
+    }
+
+    /// The partitions of the topics that stay.
+    pub(super) fn keys(&self) -> impl Iterator<Item = Key> {
+        (0..self.topics).flat_map(|topic| (0..self.partitions).map(move |partition| Key { topic, partition }))
     }
 
     /// Of topics that stay: which of some keys the record of a value has. `None`: none has one.
@@ -290,12 +308,12 @@ impl Swarm {
     }
 }
 
-/// Limits of the broker, shrunk (O2) through configuration as anybody could.
 /// Where the broker or the visitor stands.
 pub(super) fn rack(racks: u32, index: u32) -> String {
     index.checked_rem(racks).map_or_else(String::new, |rack| format!("rack-{rack}"))
 }
 
+/// Limits of the broker, shrunk (O2) through configuration as anybody could.
 fn shrink_config(config: &mut BrokerConfig, rng: &mut Rng) {
     if rng.below(2) == 0 {
         config.segment_bytes = 1_000 + rng.below(20_000) as u32;

@@ -1,6 +1,7 @@
 //! Worlds of several brokers.
 
 mod applications;
+mod checkers;
 mod refused;
 
 use super::{World, scenario::Scenario, server::ServerState};
@@ -89,6 +90,30 @@ fn a_log_begins_with_a_snapshot_after_a_while() {
         assert!(cluster.log().latest_snapshot().is_some_and(|at| at.offset > 50), "{}", told(&world));
         assert_eq!(cluster.image().topics().len(), 30, "{}", told(&world));
     }
+}
+
+#[test]
+fn a_broker_that_has_stopped_gets_replicas_of_new_topics_and_of_internal_ones() {
+    let mut world = world(
+        "expect serving 1 within 10s\nexpect serving 2 within 10s\nexpect serving 3 within 10s\n\
+         restart 3 for 1m\nexpect down 3 within 10s\ncreate topic orders replicas=3\nexpect ok\n\
+         subscribe orders group.id=readers\n",
+    );
+    world.run_until(Instant::from_millis(30_000));
+    assert_eq!(world.violation(), None, "{}", told(&world));
+    let image = world.servers()[0].node.as_ref().and_then(|node| node.cluster()).expect("it serves").image();
+    let offsets = image.topic_named("__consumer_offsets").expect("a group needs it");
+    assert!(offsets.partitions().values().all(|partition| partition.replicas.len() == 3));
+}
+
+/// K3
+#[test]
+fn a_broker_that_stops_is_down_for_as_long_as_was_said() {
+    let mut world = world(
+        "expect serving 3 within 10s\nrestart 3 for 300ms\nexpect down 3 within 3s\nexpect serving 3 within 5s\n",
+    );
+    world.run();
+    assert_eq!(world.violation(), None, "{}", told(&world));
 }
 
 fn highest_epoch(world: &World) -> i32 {

@@ -223,7 +223,7 @@ impl Visitor {
                 calls.extend(self.move_on(swarm, now, true));
                 (calls, (self.has_member() || self.is_moving()).then_some(member::LOOK))
             }
-            Work::Reading if self.index == 0 && !self.has_begun_reading => (self.read_ends(swarm, now), None),
+            Work::Reading if self.is_to_begin_reading() => (self.read_ends(swarm, now), None),
             Work::Reading => (Vec::new(), None),
             Work::Busy if swarm.work.is_empty() => {
                 (self.drive(now, history), self.has_member().then_some(member::LOOK))
@@ -257,6 +257,9 @@ impl Visitor {
             What::Send { key, values, acks, is_promised } => {
                 for operation in sent(key, &values, (acks, is_promised), &answer.result) {
                     history.push(Recorded { visitor: self.index, begun, ended: now, operation });
+                }
+                if self.work == Work::Reading {
+                    return self.on_last_sent(now, key, answer.result, history);
                 }
                 (None, None)
             }

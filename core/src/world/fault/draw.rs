@@ -103,11 +103,19 @@ impl Drawing<'_> {
                 Fault::Lag { one_in, most, duration: self.millis(10_000) }
             }
             "N4" => {
-                let api = match self.is_between_brokers() {
-                    true => self.one_of(&[Api::Vote, Api::BeginQuorumEpoch, Api::Fetch, Api::BrokerHeartbeat]),
-                    false => self.one_of(&[Api::Produce, Api::Fetch, Api::Metadata, Api::InitProducerId]),
+                let mut apis = match self.is_between_brokers() {
+                    true => {
+                        vec![Api::Vote, Api::BeginQuorumEpoch, Api::Fetch, Api::BrokerHeartbeat, Api::AlterPartition]
+                    }
+                    false => vec![Api::Produce, Api::Fetch, Api::Metadata, Api::InitProducerId],
                 };
-                let api = api.key();
+                if self.swarm.members > 0 {
+                    apis.push(Api::OffsetCommit);
+                }
+                if self.swarm.movers > 0 {
+                    apis.extend([Api::AddPartitionsToTxn, Api::EndTxn, Api::WriteTxnMarkers]);
+                }
+                let api = self.one_of(&apis).key();
                 Fault::SlowApi { api, most: self.millis(60_000), duration: self.millis(10_000) }
             }
             "N7" => Fault::Reset { visitor },

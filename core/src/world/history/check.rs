@@ -22,7 +22,6 @@ use crate::{
     ids::Offset,
     sorted::{SortedMap, SortedSet},
     time::Instant,
-    world::swarm::Row,
 };
 
 /// Where the values of one log stand.
@@ -67,19 +66,17 @@ impl Standing {
 }
 
 impl History {
-    /// Everything in it that may not be. What a row lets a loss of power take, it may take.
-    pub fn check(&self, row: Row, key_of: impl Fn(u64) -> Option<u64>) -> Vec<Anomaly> {
-        let standings = self.standings(&key_of);
+    /// Everything in it that may not be. Of a log that `has_lost` records, as it may, only the order within a poll is checked.
+    pub fn check(&self, has_lost: impl Fn(Key) -> bool, key_of: impl Fn(u64) -> Option<u64>) -> Vec<Anomaly> {
+        let mut standings = self.standings(&key_of);
         let mut found = Vec::new();
         let is_compacted = key_of(0).is_some();
-        let is_whole = row == Row::Commit || !self.may_have_lost;
-        self.check_within_polls(&standings, is_whole && !is_compacted, &mut found);
-        if is_whole {
-            check_offsets(&standings, &mut found);
-            self.check_sends(&standings, &key_of, &mut found);
-            self.check_polls(&standings, is_compacted, &mut found);
-            self.check_order_of_sends(&standings, &mut found);
-        }
+        self.check_within_polls(&standings, |key| is_compacted || has_lost(key), &mut found);
+        standings.retain(|key, _| !has_lost(*key));
+        check_offsets(&standings, &mut found);
+        self.check_sends(&standings, &key_of, &mut found);
+        self.check_polls(&standings, is_compacted, &mut found);
+        self.check_order_of_sends(&standings, &mut found);
         found
     }
 
@@ -183,8 +180,13 @@ impl History {
         }
     }
 
-    /// Where something may be gone (not `is_whole`), a marker may lie in its place, and nobody reads that.
-    fn check_within_polls(&self, standings: &SortedMap<Key, Standing>, is_whole: bool, found: &mut Vec<Anomaly>) {
+    /// Where something may be gone (`has_gaps`), a marker may lie in its place, and nobody reads that.
+    fn check_within_polls(
+        &self,
+        standings: &SortedMap<Key, Standing>,
+        has_gaps: impl Fn(Key) -> bool,
+        found: &mut Vec<Anomaly>,
+    ) {
         for recorded in self.kept() {
             let Some(records) = recorded.operation.records() else { continue };
             let key = recorded.operation.key();
@@ -192,7 +194,7 @@ impl History {
             for pair in records.windows(2) {
                 let (before, after) = (pair[0].0, pair[1].0);
                 let code = match standing.step(before, after) {
-                    Some(2..) if is_whole => "int-poll-skip",
+                    Some(2..) if !has_gaps(key) => "int-poll-skip",
                     Some(..=0) => "int-nonmonotonic-poll",
                     _ => continue,
                 };
@@ -237,7 +239,7 @@ impl History {
             let before = ended.entry((recorded.visitor, *key)).or_default();
             let earlier = before.partition_point(|(ended, _)| *ended <= recorded.begun);
             if let Some((_, furthest)) = earlier.checked_sub(1).and_then(|last| before.get(last))
-                && standings.get(key).and_then(|standing| standing.step(*furthest, *base)) < Some(1)
+                && standings.get(key).is_some_and(|standing| standing.step(*furthest, *base) < Some(1))
             {
                 let what = format!("{key:?}: visitor {} sent to {base} after {furthest}", recorded.visitor);
                 found.push(Anomaly { code: "nonmonotonic-send", what });

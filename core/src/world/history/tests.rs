@@ -1,7 +1,6 @@
 //! Small histories: each anomaly in one of its own, and what looks like one and is none.
 
 use super::*;
-use crate::world::swarm::Row;
 
 const KEY: Key = Key { topic: 0, partition: 0 };
 
@@ -32,7 +31,7 @@ fn read(start: Offset, records: &[(Offset, u64)]) -> Operation {
 }
 
 fn codes(history: &History) -> Vec<&'static str> {
-    let mut codes: Vec<_> = history.check(Row::Commit, |_| None).into_iter().map(|anomaly| anomaly.code).collect();
+    let mut codes: Vec<_> = history.check(|_| false, |_| None).into_iter().map(|anomaly| anomaly.code).collect();
     codes.sort_unstable();
     codes.dedup();
     codes
@@ -131,16 +130,13 @@ fn sends_keep_their_order() {
 
 #[test]
 fn what_a_row_lets_power_take_is_no_anomaly() {
-    let mut lost = history([kept(&[1], 0), kept(&[2], 1), read(0, &[(0, 3)])]);
+    let lost = history([kept(&[1], 0), kept(&[2], 1), read(0, &[(0, 3)])]);
     assert_eq!(codes(&lost), ["inconsistent-offsets", "unseen"]);
-    lost.may_have_lost = true;
     assert_eq!(codes(&lost), ["inconsistent-offsets", "unseen"], "this row lets it take nothing");
-    assert_eq!(lost.check(Row::CommitRelaxed, |_| None), []);
-    assert_eq!(lost.check(Row::Append, |_| None), []);
+    assert_eq!(lost.check(|key| key == KEY, |_| None), []);
     // Within one answer order is kept all the same.
-    let mut shuffled = history([poll(&[(1, 2), (0, 1)])]);
-    shuffled.may_have_lost = true;
-    assert_eq!(shuffled.check(Row::Append, |_| None).len(), 1);
+    let shuffled = history([poll(&[(1, 2), (0, 1)])]);
+    assert_eq!(shuffled.check(|key| key == KEY, |_| None).len(), 1);
 }
 
 #[test]

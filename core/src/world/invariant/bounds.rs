@@ -36,7 +36,7 @@ pub(super) fn check(now: Instant, servers: &[Server], is_damaged: impl Fn(&Serve
 }
 
 fn before(wall: Timestamp, by: Duration) -> Timestamp {
-    Timestamp(wall.0 - by.as_millis() as i64)
+    Timestamp(wall.0.saturating_sub(i64::try_from(by.as_millis()).unwrap_or(i64::MAX)))
 }
 
 /// Milliseconds since the last record of a segment.

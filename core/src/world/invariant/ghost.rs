@@ -38,6 +38,10 @@ impl Kept {
         self.base
     }
 
+    pub fn epoch(&self) -> i32 {
+        self.epoch
+    }
+
     /// Behind its last record.
     pub fn end(&self) -> Offset {
         self.last + 1
@@ -91,8 +95,8 @@ pub(super) struct Ghost {
     gone: Vec<Kept>,
     /// Its files were not what was written when it was opened: who sent what is not known for certain.
     is_damaged: bool,
-    /// Batches in it may be less than they were, here or where they came from.
-    is_compacted: bool,
+    /// Batches that begin below this may be less than they were, here or where they came from.
+    compacted_to: Offset,
     /// What the last compaction to begin has to leave.
     must_stay: Vec<Needed>,
     /// Brokers alone write to it, for producers too.
@@ -152,8 +156,10 @@ impl Ghost {
 
     /// The batch that ends at `offset`, where the log still has it as it was appended.
     fn before(&self, offset: Offset) -> Option<&Kept> {
-        let is_as_appended = offset > self.start && !self.is_compacted && !self.is_damaged;
-        self.batches.get(self.number_of(offset).checked_sub(1)?).filter(|kept| is_as_appended && kept.end() == offset)
+        let is_as_appended = |kept: &Kept| offset > self.start && kept.base >= self.compacted_to && !self.is_damaged;
+        self.batches
+            .get(self.number_of(offset).checked_sub(1)?)
+            .filter(|kept| is_as_appended(kept) && kept.end() == offset)
     }
 
     fn push(&mut self, id: TopicPartition, log_start: Offset, kept: Kept) -> Checked {
@@ -180,18 +186,23 @@ impl Ghost {
         Some(self.at(offset)?.end())
     }
 
+    /// Behind the last record that was appended.
+    pub fn end(&self) -> Offset {
+        self.end
+    }
+
     /// What readers may see, as was last announced.
     pub fn high_watermark(&self) -> Offset {
         self.high_watermark
     }
 
     fn check_sequence(&self, id: TopicPartition, log_start: Offset, kept: &Kept) -> Checked {
-        if kept.producer < 0 || self.is_damaged || self.is_compacted {
+        if kept.producer < 0 || self.is_damaged {
             return Ok(());
         }
         // What lies below the log's start was let go, and who sent it may have been forgotten with it (KIP-360).
         let before = self.latest.get(&kept.producer).and_then(|offset| self.at(*offset));
-        let before = before.filter(|before| before.last >= log_start);
+        let before = before.filter(|before| before.last >= log_start && before.base >= self.compacted_to);
         let Some(before) = before else { return Ok(()) };
         if kept.sequence < 0 {
             return Ok(());
@@ -209,7 +220,7 @@ impl Ghost {
 
     /// T1: the answer to a duplicate carries the original offset.
     pub fn on_duplicate(&self, offset: Offset) -> Checked {
-        match self.is_compacted || self.at(offset).is_some_and(|kept| kept.producer >= 0) {
+        match offset < self.compacted_to || self.at(offset).is_some_and(|kept| kept.producer >= 0) {
             true => Ok(()),
             false => Err(("T1", format!("a duplicate is answered with offset {offset}, where no batch begins"))),
         }
@@ -349,10 +360,7 @@ impl Ghost {
         if found.end < self.promised && !found.is_damaged {
             return Err(("S1", format!("{id:?}: opened up to {}, promised up to {}", found.end, self.promised)));
         }
-        if self.is_compacted {
-            // Whether it was done when the process ended nobody saw.
-            self.replace(found.start, &found.batches);
-        }
+        self.take_compacted(found);
         for batch in &found.batches {
             match self.at(batch.base) {
                 Some(kept) if kept == batch => {}

@@ -1,13 +1,13 @@
 //! Who is in sync, as the leader, the controller and the replicas themselves have it: R2, R5, R6, R9; and L2, L4, L6, L9 once
 //! all is healed.
 
-use super::{Checked, ghost::log_in};
+use super::{Checked, ghost::log_in, losses::Losses};
 use crate::{
     config::topic::{OFFSETS_TOPIC, TRANSACTIONS_TOPIC},
     controller::{Image, image::PartitionRegistration},
     ids::*,
+    log::DirState,
     replica::Partition,
-    sorted::SortedSet,
     world::server::Server,
 };
 
@@ -19,13 +19,8 @@ pub(super) fn controller(servers: &[Server]) -> Option<&Image> {
     newest.is_controller().then(|| newest.image())
 }
 
-/// Of a partition whose watermark or in-sync set moved, at its leader. `lossy`: servers that lost what they had.
-pub(super) fn check(
-    servers: &[Server],
-    controller: Option<&Image>,
-    leader: &Partition,
-    lossy: &SortedSet<u32>,
-) -> Checked {
+/// Of a partition whose watermark or in-sync set moved, at its leader.
+pub(super) fn check(servers: &[Server], controller: Option<&Image>, leader: &Partition, losses: &Losses) -> Checked {
     let (id, high_watermark) = (leader.id(), leader.high_watermark());
     let Some(placement) = leader.placement() else { return Ok(()) };
     let decided = controller.and_then(|image| image.partition(id));
@@ -40,7 +35,7 @@ pub(super) fn check(
         }
         let index = replica.0 as u32 - 1;
         let topics = servers.get(index as usize).and_then(|server| server.node.as_ref()?.topics());
-        let found = topics.and_then(|topics| topics.partitions.get(id)).filter(|_| !lossy.contains(&index));
+        let found = topics.and_then(|topics| topics.partitions.get(id)).filter(|_| !losses.is_suspect(id, index));
         let Some(end) = found.map(Partition::committed_end) else { continue };
         if (is_maximal || is_decided) && end < high_watermark {
             let code = if placement.in_sync.contains(replica) || is_decided { "R2" } else { "R5" };
@@ -69,6 +64,23 @@ pub(super) fn check_joined(servers: &[Server], server: &Server, id: TopicPartiti
         true => Err(("R9", format!("{id:?}: {replica} has joined, and its broker is fenced or stops"))),
         false => Ok(()),
     }
+}
+
+/// Whether a replica is in sync as it runs now, with everything up to `end`: its leader may hear late of an earlier life's joining.
+pub(super) fn is_back(servers: &[Server], id: TopicPartition, replica: BrokerId, end: Offset) -> bool {
+    let decided = controller(servers).and_then(|image| image.partition(id));
+    let server = servers.get(replica.0 as usize - 1).filter(|server| server.is_serving());
+    let topics = server.and_then(|server| server.node.as_ref()?.topics());
+    let found =
+        topics.filter(|topics| topics.dir.state() == DirState::Online).and_then(|topics| topics.partitions.get(id));
+    decided.is_some_and(|decided| decided.in_sync.contains(&replica))
+        && found.is_some_and(|found| found.committed_end() >= end)
+}
+
+/// Whether a record with `acks=all` is to be taken: somebody leads, and enough are in sync.
+pub(super) fn takes_records(leader: &Partition) -> bool {
+    let min = leader.config().min_in_sync_replicas as usize;
+    leader.is_led() && leader.placement().map_or(1, |placement| placement.in_sync.len()) >= min
 }
 
 /// Whether all who had everything of a coordinator's partition have lost it, and its last leader has another disk. Nobody leads it

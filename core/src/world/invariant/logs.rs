@@ -9,6 +9,7 @@ use super::{
 };
 use crate::{
     ids::{BrokerId, Offset, RequestId, TopicId, TopicPartition},
+    log::Log,
     time::Instant,
     trace::{Event, Traced},
     world::server::Server,
@@ -38,6 +39,7 @@ impl Invariants {
             Event::LogTruncated { topic, .. } | Event::LogStartMoved { topic, .. } if topic == TopicId::METADATA => {}
             Event::LogTruncated { topic, partition, to, .. } => {
                 let id = TopicPartition { topic, partition };
+                self.replication.on_shortened(id);
                 let is_shown = self.ghost(index, id).on_truncated(to);
                 if is_shown && self.has_failed.get(&index) != Some(&true) && !self.damage.is_in_log(server, id) {
                     let result = self.replication.on_shown_truncated(id, to);
@@ -64,6 +66,9 @@ impl Invariants {
             Event::LogCreated { topic, partition } => {
                 let id = TopicPartition { topic, partition };
                 let is_damaged = self.damage.is_in_log(server, id);
+                if self.ghost(index, id).end() > 0 {
+                    self.replication.on_shortened(id);
+                }
                 let result = self.ghost(index, id).on_created(id, is_damaged);
                 self.expect(now, result);
             }
@@ -84,7 +89,7 @@ impl Invariants {
 
     fn on_replicated(&mut self, server: &Server, id: TopicPartition, from: Offset, to: Offset) -> Checked {
         let index = index_of(server);
-        if let Some(follower) = self.ghosts.get(&(index, id)).filter(|_| !self.replication.may_have_lost()) {
+        if let Some(follower) = self.ghosts.get(&(index, id)).filter(|_| !self.replication.losses.is_exposed(id)) {
             follower.check_joint(server, id, from, (0..self.servers).filter_map(|of| self.ghosts.get(&(of, id))))?;
         }
         self.ghost(index, id).on_replicated(server, id, from, to)
@@ -92,7 +97,7 @@ impl Invariants {
 
     pub(super) fn on_compaction_begun(&mut self, now: Instant, server: &Server, id: TopicPartition) {
         self.mark("compaction");
-        self.replication.begin_compaction(id);
+        self.replication.begin_compaction(id, log_in(server, id).map_or(0, Log::log_end_offset));
         (0..self.servers).for_each(|of| _ = self.ghost(of, id));
         if !self.damage.is_in_log(server, id) {
             let result = self.ghost(index_of(server), id).on_compaction_begun(server, id);
@@ -135,7 +140,12 @@ impl Invariants {
                 self.mark("damage in a log that is open");
             }
             let ghost = self.ghost(index_of(server), id);
-            let result = found.and_then(|found| ghost.on_opened(id, &found));
+            let before = ghost.end();
+            let stays = if is_damaged { Ok(()) } else { ghost.check_broken_off(server, id) };
+            let result = found.and_then(|found| ghost.on_opened(id, &found)).and(stays);
+            if ghost.end() < before {
+                self.replication.on_shortened(id);
+            }
             self.expect(now, result);
             if let Some(log) = log.filter(|_| !is_damaged) {
                 let result = files::check(server, id, log);

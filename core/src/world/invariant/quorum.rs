@@ -189,7 +189,13 @@ impl QuorumGhost {
             None => _ = self.leaders.insert(found.epoch, id),
         }
         // Q5: a vote is durable before it is told. Of who has lost its disk nobody knows.
-        let has_voted = |index: &u32| self.members.get(index).is_none_or(|member| member.durable.epoch >= found.epoch);
+        let has_voted = |index: &u32| {
+            let durable = self.members.get(index).map(|member| member.durable);
+            durable.is_none_or(|durable| match durable.epoch == found.epoch {
+                true => durable.voted.is_some_and(|voted| voted.id == id),
+                false => durable.epoch > found.epoch,
+            })
+        };
         let votes = (0..self.voters).filter(has_voted).count() as u32;
         if votes <= self.voters / 2 {
             return Err(("Q5", format!("{id} leads epoch {} with {votes} votes that are durable", found.epoch)));

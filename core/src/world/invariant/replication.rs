@@ -5,12 +5,13 @@ use super::{
     Checked,
     ghost::{Kept, batches_between, log_in},
     in_sync,
+    losses::Losses,
 };
 use crate::{
     ids::*,
     runs::Runs,
     sorted::{SortedMap, SortedSet},
-    world::server::Server,
+    world::{server::Server, swarm::Swarm},
 };
 
 /// Of one partition.
@@ -19,21 +20,20 @@ struct Committed {
     /// Everything that was ever below a high watermark, by base offset.
     batches: Runs<Kept>,
     end: Offset,
+    /// Of the record before `end`, where that is known.
+    epoch: Option<LeaderEpoch>,
 }
 
 #[derive(Clone, Debug)]
 pub(super) struct ReplicationGhost {
-    /// `min.insync.replicas`: so many may lose what they had before a record that was acknowledged may be gone.
-    in_sync_min: u32,
+    pub losses: Losses,
     /// Batches are on one broker alone, which others check.
     is_replicated: bool,
     committed: SortedMap<TopicPartition, Committed>,
-    /// Each replica lets go of other records there.
-    compacted: SortedSet<TopicPartition>,
+    /// Below these offsets each replica lets go of other records.
+    compacted_to: SortedMap<TopicPartition, Offset>,
     /// Who led each partition in which epoch.
     leaders: SortedMap<(TopicPartition, LeaderEpoch), i32>,
-    /// Servers that lost what they had said they had.
-    lossy: SortedSet<u32>,
     /// Partitions whose leader, by its server, moved the watermark or got another in-sync set in this step.
     touched: SortedSet<(TopicPartition, u32)>,
     /// Replicas that joined the in-sync set of such a partition in this step.
@@ -41,45 +41,36 @@ pub(super) struct ReplicationGhost {
 }
 
 impl ReplicationGhost {
-    pub fn new(replicas: i16, in_sync_min: u32) -> Self {
+    pub fn new(swarm: &Swarm) -> Self {
         Self {
-            in_sync_min,
-            is_replicated: replicas > 1,
+            losses: Losses::new(swarm),
+            is_replicated: swarm.is_replicated(),
             committed: SortedMap::new(),
-            compacted: SortedSet::new(),
+            compacted_to: SortedMap::new(),
             leaders: SortedMap::new(),
-            lossy: SortedSet::new(),
             touched: SortedSet::new(),
             joined: Vec::new(),
         }
     }
 
-    pub fn begin_compaction(&mut self, id: TopicPartition) {
-        self.compacted.insert(id);
+    /// In a log that ends at `end`.
+    pub fn begin_compaction(&mut self, id: TopicPartition, end: Offset) {
+        self.compacted_to.insert(id, end.max(self.compacted_to(id)));
     }
 
-    pub fn is_compacted(&self, id: TopicPartition) -> bool {
-        self.compacted.contains(&id)
+    pub fn compacted_to(&self, id: TopicPartition) -> Offset {
+        self.compacted_to.get(&id).copied().unwrap_or(0)
     }
 
     pub fn own_bytes(&self) -> u64 {
         self.committed.values().map(|committed| committed.batches.own_bytes()).sum()
     }
 
-    /// A server is without something that was committed to its storage.
-    pub fn on_loss(&mut self, server: u32) {
-        self.lossy.insert(server);
-    }
-
-    /// Where commits are `relaxed`, a loss of power takes some of them, and its broker stays eligible for what it had: it cannot
-    /// know that from its process having been ended.
-    pub fn promise_nothing(&mut self) {
-        self.in_sync_min = 0;
-    }
-
-    /// Whether more was lost than replication promises to survive.
-    pub fn may_have_lost(&self) -> bool {
-        self.lossy.len() >= if self.is_replicated { self.in_sync_min as usize } else { 1 }
+    /// A log has less than was appended to it. Of one of several replicas that says nothing.
+    pub fn on_shortened(&mut self, id: TopicPartition) {
+        if !self.is_replicated {
+            self.losses.excuse(id);
+        }
     }
 
     /// R7: a partition has at most one leader per epoch. R1: who leads has everything that was committed.
@@ -96,25 +87,27 @@ impl ReplicationGhost {
         if leader != server.id.0 || is_followed {
             return Ok(());
         }
-        let Some(end) = log_in(server, id).map(|log| log.log_end_offset()) else { return Ok(()) };
-        let may_have_lost = self.may_have_lost();
-        let Some(committed) = self.committed.get_mut(&id).filter(|committed| end < committed.end) else {
+        let (Some(log), Some(committed)) = (log_in(server, id), self.committed.get_mut(&id)) else { return Ok(()) };
+        let end = log.log_end_offset();
+        // Compaction may leave a batch in the place of several, with the epoch of one.
+        let is_as_appended = committed.end > log.log_start_offset().max(self.compacted_to.get(&id).map_or(0, |to| *to));
+        let found = log.epoch_at(committed.end - 1).filter(|_| is_as_appended);
+        if end >= committed.end && found.zip(committed.epoch).is_none_or(|(found, epoch)| found == epoch) {
             return Ok(());
-        };
-        if !may_have_lost {
-            let what = format!(
-                "{id:?}: {leader} leads in epoch {epoch} with a log up to {end}, committed was {}",
-                committed.end
-            );
-            return Err(("R1", what));
+        }
+        if !self.losses.excuse(id) {
+            let Committed { end: committed, epoch: of, .. } = committed;
+            let what =
+                format!("{id:?}: {leader} leads in epoch {epoch} with a log up to {end}, committed was {committed}");
+            return Err(("R1", format!("{what} in epoch {of:?}, where it has {found:?}")));
         }
         committed.truncate(end);
         Ok(())
     }
 
     /// R8: no replica truncates below its own high watermark, save after an unclean election or damaged storage.
-    pub fn on_shown_truncated(&self, id: TopicPartition, to: Offset) -> Checked {
-        match self.is_replicated && !self.may_have_lost() {
+    pub fn on_shown_truncated(&mut self, id: TopicPartition, to: Offset) -> Checked {
+        match !self.losses.excuse(id) && self.is_replicated {
             true => Err(("R8", format!("{id:?} is cut at {to}, and readers saw more"))),
             false => Ok(()),
         }
@@ -132,20 +125,24 @@ impl ReplicationGhost {
         self.touched.insert((id, server));
     }
 
-    /// R2, R5, R6, R9 of what was touched since.
-    pub fn check_in_sync(&mut self, servers: &[Server]) -> Checked {
+    /// R2, R5, R6, R9 of what was touched since. `is_damaged`: of a server, whose replicas stay suspect.
+    pub fn check_in_sync(&mut self, servers: &[Server], is_damaged: impl Fn(u32) -> bool) -> Checked {
         if self.touched.is_empty() {
             return Ok(());
         }
         let controller = in_sync::controller(servers);
         for (id, index, replica) in std::mem::take(&mut self.joined) {
             in_sync::check_joined(servers, &servers[index as usize], id, replica)?;
+            let (server, end) = (replica.0 as u32 - 1, self.committed.get(&id).map_or(0, |committed| committed.end));
+            if in_sync::is_back(servers, id, replica, end) && !is_damaged(server) {
+                self.losses.clear(id, server);
+            }
         }
         for (id, index) in std::mem::take(&mut self.touched).iter() {
             let topics = servers[*index as usize].node.as_ref().and_then(|node| node.topics());
             let leader = topics.and_then(|topics| topics.partitions.get(*id)).filter(|leader| leader.is_led());
             if let Some(leader) = leader {
-                in_sync::check(servers, controller, leader, &self.lossy)?;
+                in_sync::check(servers, controller, leader, &self.losses)?;
             }
         }
         Ok(())
@@ -158,19 +155,18 @@ impl ReplicationGhost {
         if start >= end {
             return Ok(());
         }
-        let may_have_lost = self.may_have_lost();
+        let compacted_to = self.compacted_to(id).min(end);
         let committed = self.committed.entry(id).or_default();
-        if self.compacted.contains(&id) {
-            committed.end = committed.end.max(end);
-            return Ok(());
+        if compacted_to > committed.end {
+            (committed.end, committed.epoch) = (compacted_to, None);
         }
-        for batch in batches_between(server, log, id, (start, end))? {
+        for batch in batches_between(server, log, id, (start.max(compacted_to), end))? {
             match committed.at(batch.base()) {
                 Some(known) if *known == batch => {}
                 None if batch.base() >= committed.end => committed.push(batch),
                 // The log began within it, or it was let go before anybody looked.
                 None => {}
-                Some(_) if may_have_lost => {
+                Some(_) if self.losses.excuse(id) => {
                     committed.truncate(batch.base());
                     committed.push(batch);
                 }
@@ -194,12 +190,12 @@ impl Committed {
     }
 
     fn push(&mut self, batch: Kept) {
-        self.end = batch.end();
+        (self.end, self.epoch) = (batch.end(), Some(batch.epoch()));
         self.batches.push(batch);
     }
 
     fn truncate(&mut self, end: Offset) {
         self.batches.truncate(self.number_of(end));
-        self.end = self.end.min(end);
+        (self.end, self.epoch) = (self.end.min(end), None);
     }
 }

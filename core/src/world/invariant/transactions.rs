@@ -101,14 +101,11 @@ type Ends = SortedMap<(Key, u64), bool>;
 /// T3, T6, T8: every transaction is over, in all of its partitions in the same way, and as its producer was told.
 /// Only where nothing that was acknowledged can be gone.
 pub(super) fn check_ended(swarm: &Swarm, servers: &[Server], history: &History) -> Checked {
-    if history.transfers().next().is_none() {
-        return Ok(());
-    }
     if let Some((visitor, why)) = &history.stuck_mover {
         let (name, open) = (name_of(*visitor), undecided(servers));
         return Err(("L8", format!("{name} never got an end of its last transaction, but {why}. Open: {open}")));
     }
-    let (mut ends, mut whole) = (Ends::new(), SortedMap::new());
+    let (mut ends, mut whole_from) = (Ends::new(), SortedMap::new());
     let mut decided: SortedMap<(ProducerId, ProducerEpoch), bool> = SortedMap::new();
     for topic in 0..swarm.topics {
         for partition in 0..swarm.partitions {
@@ -120,7 +117,9 @@ pub(super) fn check_ended(swarm: &Swarm, servers: &[Server], history: &History) 
             let Some((server, topics, id)) = led else { continue };
             let Some(partition) = topics.partitions.get(id) else { continue };
             let (log, is_compacted) = (partition.log(), partition.config().cleanup_policy.is_compacted);
-            whole.insert(key, log.log_start_offset() == 0 && !is_compacted && !history.is_forgotten(key));
+            if !is_compacted && !history.is_forgotten(key) {
+                whole_from.insert(key, log.log_start_offset());
+            }
             let mut open: SortedMap<ProducerId, (ProducerEpoch, Vec<u64>)> = SortedMap::new();
             for batch in ghost::contents(server, log, id)? {
                 let header = *batch.header();
@@ -145,7 +144,11 @@ pub(super) fn check_ended(swarm: &Swarm, servers: &[Server], history: &History) 
             }
         }
     }
-    history.transfers().try_for_each(|transfer| check_transfer(transfer, &ends, &whole))?;
+    let acknowledged: SortedMap<(Key, u64), Offset> = history.acknowledged().collect();
+    let would_be_there = |value: &(Key, u64)| {
+        whole_from.get(&value.0).is_some_and(|start| acknowledged.get(value).unwrap_or(&0) >= start)
+    };
+    history.transfers().try_for_each(|transfer| check_transfer(transfer, &ends, would_be_there))?;
     check_readers(history, &ends)?;
     check_offsets(servers, history)
 }
@@ -210,8 +213,9 @@ fn led(topics: &Topics, key: Key) -> Option<TopicPartition> {
     topics.partition(topic, key.partition).ok().map(|partition| partition.id())
 }
 
-fn check_transfer(transfer: &Transfer, ends: &Ends, whole: &SortedMap<Key, bool>) -> Checked {
-    let known = transfer.values.iter().filter(|(key, _)| whole.get(key) == Some(&true));
+/// Of the values that are in a log, and those that neither retention nor compaction can have taken.
+fn check_transfer(transfer: &Transfer, ends: &Ends, would_be_there: impl Fn(&(Key, u64)) -> bool) -> Checked {
+    let known = transfer.values.iter().filter(|value| ends.contains_key(*value) || would_be_there(value));
     let is_committed = |value: &&(Key, u64)| ends.get(*value) == Some(&true);
     let (count, committed) = (known.clone().count(), known.filter(is_committed).count());
     let is_right = match transfer.end {

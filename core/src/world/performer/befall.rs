@@ -18,6 +18,9 @@ use super::{
 };
 use crate::{disk::CrashGrain, effect::*, rng::Rng, time::Instant};
 
+/// After so long whoever stops a broker kills it.
+const STOP_MAX: Duration = Duration::from_secs(10);
+
 impl World {
     pub(in crate::world) fn befall(&mut self, fault: Fault) {
         if self.phase != Phase::Faults {
@@ -129,8 +132,8 @@ impl World {
     fn restart(&mut self, server: u32, down: Duration) {
         let found = &mut self.servers[server as usize];
         if found.is_serving() {
-            found.is_stopping = true;
-            self.schedule.push(self.now + Duration::from_secs(10) + down, Occurrence::Start { server });
+            found.stopping = Some(down);
+            self.schedule.push(self.now + STOP_MAX, Occurrence::Overdue { server, life: found.life });
             self.hand_to_server(server, Input::Call(NodeCall::Stop));
         }
     }
@@ -147,7 +150,7 @@ impl World {
     }
 
     fn fail_next(&mut self, server: u32, calls: u32, kind: StorageErrorKind) {
-        self.mood(server).failing.extend(std::iter::repeat_n(kind, calls as usize));
+        self.mood(server).failing.push_back((calls, kind));
     }
 
     fn rot(&mut self, server: u32) {

@@ -7,18 +7,14 @@ use crate::{effect::*, ids::ConnectionId};
 
 impl World {
     /// The process ends mid-air.
-    /// A broker may be without something that it had acknowledged. Others may have it.
-    pub(super) fn lose(&mut self, index: u32) {
-        self.history.may_have_lost |= self.invariants.on_loss(index);
-    }
-
     pub(super) fn crash(&mut self, index: u32, loses_power: bool) {
         let server = &mut self.servers[index as usize];
         let grain = server.grain_next.take().unwrap_or(self.scenario.swarm.grain());
-        if server.node.is_none() {
+        // What a process that is gone has left unsynced goes with the power, too.
+        if server.node.is_none() && !loses_power {
             return;
         }
-        if !server.is_ready {
+        if server.node.is_some() && !server.is_ready {
             self.invariants.mark("opening was broken off");
         }
         let loss = if loses_power { Loss::Unsynced } else { Loss::Process };
@@ -30,15 +26,16 @@ impl World {
         if loses_power {
             server.disk.crash(grain, &mut self.rng);
         }
-        if loses_power || self.scenario.swarm.row == Row::Append {
-            self.lose(index);
+        if self.scenario.swarm.row == Row::Append {
+            self.invariants.on_loss(index);
         }
         self.end(index);
     }
 
     pub(super) fn take_down(&mut self, index: u32, loses_power: bool, down: Duration) {
-        if self.servers[index as usize].node.is_some() {
-            self.crash(index, loses_power);
+        let was_up = self.servers[index as usize].node.is_some();
+        self.crash(index, loses_power);
+        if was_up {
             self.schedule.push(self.now + down, Occurrence::Start { server: index });
         }
     }

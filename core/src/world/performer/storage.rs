@@ -58,7 +58,7 @@ impl World {
         if server.storage.is_gone {
             return self.fail(index, io, Outcome::Unknown, StorageErrorKind::Gone);
         }
-        if let Some(kind) = server.storage.failing.pop_front() {
+        if let Some(kind) = server.storage.next_failure() {
             return self.fail(index, io, Outcome::Definite, kind);
         }
         if let Effect::Commit { ops, .. } = &effect
@@ -134,7 +134,7 @@ impl World {
         self.servers[index as usize].storage.has_failed = true;
         // Acknowledged at the append, and taken back with the commit.
         if self.scenario.swarm.row == Row::Append {
-            self.lose(index);
+            self.invariants.on_loss(index);
         }
         self.hand_to_server(index, Input::Failed { io, why });
         if outcome == Outcome::Unknown {
@@ -184,24 +184,20 @@ impl World {
     /// What `file` holds is not what was written: what was promised of it is promised no more.
     pub(super) fn damaged(&mut self, index: u32, file: &str) {
         let log = self.invariants.on_damaged(index, file);
-        for topic in 0..self.scenario.swarm.topics {
-            for partition in 0..self.scenario.swarm.partitions {
-                let is_hit = |hit: &(String, i32)| *hit == (topic_name(topic), partition);
-                if log.as_ref().is_none_or(is_hit) {
-                    self.history.forget(Key { topic, partition });
-                }
-            }
-        }
+        let is_hit = |key: &Key| log.as_ref().is_none_or(|hit| *hit == (topic_name(key.topic), key.partition));
+        self.scenario.swarm.keys().filter(is_hit).for_each(|key| self.history.forget(key));
     }
 
-    /// The disk is another one, or the store was emptied: everything that was promised of it is void, and whoever
-    /// knew of it begins anew.
+    /// The disk is another one, or the store was emptied: what it alone had is void, and whoever knew of that begins anew.
     pub(super) fn replace_disk(&mut self, index: u32) {
         let server = &mut self.servers[index as usize];
         server.disk = Disk::with_crashes();
         server.disk.set_capacity(server.storage.capacity);
         server.is_replaced = false;
         let is_whole = self.invariants.on_disk_replaced(index);
+        if self.scenario.swarm.replicas > 1 && index >= self.scenario.swarm.voters {
+            return;
+        }
         self.history.begin_anew(is_whole);
         for visitor in 0..self.visitors.len() as u32 {
             self.restart_visitor(visitor, Duration::ZERO);

@@ -20,6 +20,9 @@ use crate::{
     time::Timestamp,
 };
 
+/// A short line is a large batch, and all lines of a script may be under way at once.
+const KEY_BYTES_MAX: usize = 64 * 1024;
+
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Send {
     pub topic: String,
@@ -52,6 +55,9 @@ pub(super) fn parse(words: &mut Words<'_>) -> Result<Send, Wrong> {
     let (topic, partition) = place(words)?;
     if records == 0 {
         return Err("a batch has at least one record".to_owned());
+    }
+    if key.as_ref().is_some_and(|key| key.len() * records as usize > KEY_BYTES_MAX) {
+        return Err(format!("the keys of one batch have at most {KEY_BYTES_MAX} bytes together"));
     }
     Ok(Send { topic, partition, stamp, transactional_id, key, records, acks })
 }

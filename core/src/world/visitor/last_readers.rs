@@ -1,4 +1,4 @@
-//! Once everything is healed, every log is read through, from its beginning to its end.
+//! Once everything is healed, every log gets one more record (L3) and is read through, from its beginning to its end.
 
 use std::time::Duration;
 
@@ -6,13 +6,14 @@ use super::{Visitor, What, Work, records_of, topic_name};
 use crate::{
     client::{
         ClientCall, ClientError, Question, Reply,
-        question::{FetchFrom, OffsetAt},
+        question::{Acks, Content, FetchFrom, OffsetAt},
     },
     error::ErrorCode,
     ids::Offset,
     runs::Runs,
-    time::Instant,
+    time::{Instant, Timestamp},
     world::{
+        clock::Clock,
         history::{History, Key, Operation},
         swarm::Swarm,
     },
@@ -20,6 +21,7 @@ use crate::{
 
 /// Rest before a read that failed is tried again.
 const READ_AGAIN: Duration = Duration::from_millis(200);
+const DAY_MS: i64 = 24 * 3_600_000;
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Reading {
@@ -31,16 +33,47 @@ pub(super) struct Reading {
 
 impl Visitor {
     pub(super) fn read_ends(&mut self, swarm: &Swarm, now: Instant) -> Vec<ClientCall> {
-        let keys: Vec<Key> = (0..swarm.topics)
-            .flat_map(|topic| (0..swarm.partitions).map(move |partition| Key { topic, partition }))
-            .collect();
         self.has_begun_reading = true;
+        // Who does transfers can send nothing else.
+        let sends = swarm.work.contains(&"send") && self.mover.is_none();
         let mut calls = Vec::new();
-        for key in keys {
+        for key in swarm.keys() {
             self.unread.insert(key, Reading::default());
-            calls.extend([true, false].map(|is_start| self.ask_end(now, key, is_start)));
+            match sends {
+                true => calls.push(self.send_last(swarm, now, key)),
+                false => calls.extend(self.ask_ends(now, key)),
+            }
         }
         calls
+    }
+
+    fn send_last(&mut self, swarm: &Swarm, now: Instant, key: Key) -> ClientCall {
+        let values = vec![self.next_value()];
+        let mut records = self.records(swarm, now, (&topic_name(key.topic), key.partition), &values, Acks::All);
+        // Too large for no limit, and ahead of no broker's clock.
+        let (record, wall) = (&mut records.records[0], Clock::default().now(now).wall);
+        record.value = Content::Bytes(values[0].to_be_bytes().to_vec().into());
+        record.timestamp = Some(Timestamp(wall.0 - DAY_MS));
+        self.ask(now, What::Send { key, values, acks: Acks::All, is_promised: true }, Question::Produce(records))
+    }
+
+    pub(super) fn on_last_sent(
+        &mut self,
+        now: Instant,
+        key: Key,
+        result: Result<Reply, ClientError>,
+        history: &mut History,
+    ) -> Vec<ClientCall> {
+        let why = match result {
+            Ok(Reply::Produce(records)) => records.into_iter().find_map(Result::err),
+            result => result.err(),
+        };
+        history.last_refusals.extend(why.map(|why| (key, why)));
+        self.ask_ends(now, key).into()
+    }
+
+    fn ask_ends(&mut self, now: Instant, key: Key) -> [ClientCall; 2] {
+        [true, false].map(|is_start| self.ask_end(now, key, is_start))
     }
 
     pub(super) fn ask_end(&mut self, now: Instant, key: Key, is_start: bool) -> ClientCall {
@@ -108,7 +141,13 @@ impl Visitor {
     }
 
     pub(in crate::world) fn has_read_all(&self) -> bool {
-        self.unread.values().all(|reading| reading.end.is_some_and(|end| reading.next >= end))
+        let is_read = |reading: &Reading| reading.end.is_some_and(|end| reading.next >= end);
+        !self.is_to_begin_reading() && self.unread.values().all(is_read)
+    }
+
+    /// The first visitor alone reads.
+    pub(super) fn is_to_begin_reading(&self) -> bool {
+        self.index == 0 && !self.has_begun_reading
     }
 
     pub(in crate::world) fn begin_reading(&mut self) {

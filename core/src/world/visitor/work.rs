@@ -37,6 +37,7 @@ impl Visitor {
             17 if swarm.churned > 0 => "churn",
             18 if self.index == 0 => "administer",
             18 => "call",
+            19 if self.index == 0 && swarm.is_reassigning() => "reassign",
             _ => "ask",
         };
         let is_of_topics = !matches!(what, "churn" | "ask" | "call");
@@ -50,6 +51,10 @@ impl Visitor {
             "administer" => self.administer(swarm, now, key),
             "call" => {
                 self.frames = caller::frames(swarm, &mut self.rng);
+                return Vec::new();
+            }
+            "reassign" => {
+                self.frames = caller::reassignment(swarm, key, &mut self.rng);
                 return Vec::new();
             }
             _ => self.cancel().unwrap_or_else(|| self.ask_around(now, topic_name(key.topic))),
@@ -84,7 +89,7 @@ impl Visitor {
         let acks = [Acks::All, Acks::All, Acks::All, Acks::Leader, Acks::None][self.rng.below(5) as usize];
         let records = self.records(swarm, now, (&topic_name(key.topic), key.partition), &values, acks);
         // R11: what its leader alone has goes with it.
-        let is_promised = acks == Acks::All || swarm.replicas == 1;
+        let is_promised = acks == Acks::All || !swarm.is_replicated();
         self.ask(now, What::Send { key, values, acks, is_promised }, Question::Produce(records))
     }
 

@@ -2,7 +2,7 @@
 
 use bytes::Bytes;
 
-use super::{Checked, Ghost, Kept, Part, contents, log_in, records};
+use super::{Checked, FoundLog, Ghost, Kept, Part, contents, log_in, records};
 use crate::{
     ids::{Offset, ProducerId, TopicPartition},
     record::{Batch, Record, internal::TransactionMarker},
@@ -19,9 +19,24 @@ pub(super) struct Needed {
 }
 
 impl Ghost {
-    /// Somebody keeps of each key the last record alone.
-    pub fn begin_compaction(&mut self) {
-        self.is_compacted = true;
+    /// Somebody keeps of each key the last record alone, up to there.
+    pub fn set_compacted_to(&mut self, offset: Offset) {
+        self.compacted_to = offset;
+    }
+
+    /// Whether a compaction was done when the process ended nobody saw. Behind what it may have come to, the log is as it was.
+    pub(super) fn take_compacted(&mut self, found: &FoundLog) {
+        let compacted = &found.batches[..found.batches.partition_point(|kept| kept.base < self.compacted_to)];
+        let Some(last) = compacted.last() else { return };
+        let behind: Vec<Kept> = self.batches.iter_from(self.number_of(last.end())).copied().collect();
+        self.replace(found.start, &[compacted, &behind].concat());
+    }
+
+    /// S1, S4: a compaction that was broken off has left what must stay, as far as the log was promised.
+    pub fn check_broken_off(&mut self, server: &Server, id: TopicPartition) -> Checked {
+        self.must_stay.retain(|needed| needed.offset < self.promised);
+        let Some(log) = log_in(server, id).filter(|_| !self.must_stay.is_empty()) else { return Ok(()) };
+        self.check_records(id, log.log_start_offset(), &contents(server, log, id)?)
     }
 
     pub fn on_compaction_begun(&mut self, server: &Server, id: TopicPartition) -> Checked {

@@ -1,0 +1,178 @@
+//! What must come about once everything is healed, and what is checked when all is over.
+
+use super::{Checked, Invariants, bounds, groups, in_sync, transactions};
+use crate::{
+    ids::{TopicId, TopicPartition},
+    time::Instant,
+    world::{
+        Phase,
+        history::{History, Key},
+        server::Server,
+        swarm::Swarm,
+        visitor::{Visitor, topic_name},
+    },
+};
+
+impl Invariants {
+    pub(in crate::world) fn on_healed(&mut self, now: Instant) {
+        self.quorum.on_healed(now);
+    }
+
+    /// Whether the members of a cluster know who leads it, and all the same, and every replica is in sync.
+    pub(in crate::world) fn is_settled(&mut self, now: Instant, servers: &[Server]) -> bool {
+        self.check_settled(now, servers).is_ok()
+    }
+
+    fn check_settled(&mut self, now: Instant, servers: &[Server]) -> Checked {
+        self.quorum.check_settled(servers)?;
+        self.check_partitions_settled(now, servers)
+    }
+
+    fn check_partitions_settled(&self, now: Instant, servers: &[Server]) -> Checked {
+        let is_damaged = |server: &Server, id| self.damage.is_in_log(server, id);
+        in_sync::check_settled(servers, is_damaged)?;
+        if self.are_decisions_kept() {
+            transactions::check_settled(servers)?;
+        }
+        bounds::check(now, servers, is_damaged)
+    }
+
+    /// A coordinator that lost what it had decided of a transaction may decide otherwise, or never.
+    fn are_decisions_kept(&self) -> bool {
+        self.damage.is_none() && !self.replication.losses.has_lost(|_| true)
+    }
+
+    /// Whether the members have read everything once, after all was healed, or whether that may never be.
+    pub(in crate::world) fn has_group_read(&mut self, swarm: &Swarm, servers: &[Server]) -> bool {
+        if !self.has_group_read && matches!(groups::check_read(swarm, servers), Ok(true)) {
+            self.has_group_read = true;
+            self.mark("group read to its end");
+        }
+        self.has_group_read || !self.must_group_read(swarm)
+    }
+
+    /// Readers of what is committed wait for every transaction's end, and there is none of one whose coordinator lost it.
+    fn must_group_read(&self, swarm: &Swarm) -> bool {
+        self.damage.is_none() && (swarm.movers == 0 || self.are_decisions_kept())
+    }
+
+    fn expect_group_read(&mut self, now: Instant, swarm: &Swarm, servers: &[Server]) {
+        if !self.has_group_read && self.must_group_read(swarm) {
+            let result = groups::check_read(swarm, servers).map(|_| ());
+            self.expect(now, result);
+        }
+    }
+
+    /// L3, L10: after everything was healed, everybody is answered. Members of a group ask for as long as they are there: what keeps
+    /// them is what is wrong then. True: nothing is wrong, and still it will not come to an end.
+    pub(in crate::world) fn is_over(
+        &mut self,
+        now: Instant,
+        phase: Phase,
+        swarm: &Swarm,
+        servers: &[Server],
+        visitors: &[Visitor],
+    ) -> bool {
+        if phase == Phase::Reading && visitors.iter().all(|visitor| visitor.is_quiet() && visitor.has_read_all()) {
+            self.violated(now, "P2", "nobody asks any more, and somebody waits".to_owned());
+        }
+        // Whoever needs a coordinator whose log is damaged waits until another broker leads it.
+        let is_held_up = |server: &Server| {
+            let broker = server.node.as_ref().and_then(|node| node.broker()).into_iter();
+            let mut loading =
+                broker.flat_map(|broker| broker.groups().loading().chain(broker.transactions().loading()));
+            loading.any(|id| self.damage.is_in_log(server, id))
+        };
+        if servers.iter().any(is_held_up) {
+            self.mark("a coordinator cannot read its log");
+            return true;
+        }
+        if self.replication.losses.has_lost(|_| true) && in_sync::is_coordinator_lost(servers) {
+            self.mark("a coordinator waits for an unclean election");
+            let result = self.check_partitions_settled(now, servers);
+            self.expect(now, result);
+            return true;
+        }
+        if phase != Phase::Over {
+            let waiting: u32 = visitors.iter().map(|visitor| visitor.client.unanswered()).sum();
+            if waiting == 0 || visitors.iter().all(Visitor::has_ended_work) {
+                self.expect_group_read(now, swarm, servers);
+                let result = self.check_settled(now, servers);
+                self.expect(now, result);
+            }
+            let first = visitors.iter().find_map(Visitor::waits_for).unwrap_or_default();
+            let what = format!("{waiting} calls are not answered long after everything was healed: {first}");
+            self.violated(now, "L3", what);
+        }
+        false
+    }
+
+    pub(in crate::world) fn at_the_end(&mut self, now: Instant, swarm: &Swarm, servers: &[Server], history: &History) {
+        for server in servers {
+            let parked = server.node.as_ref().and_then(|node| node.broker()).map(|broker| broker.parked());
+            if parked.is_some_and(|parked| parked.has_clients()) {
+                self.violated(now, "P2", format!("nobody asks any more, and somebody waits: {parked:?}"));
+            }
+        }
+        let result = self.check_settled(now, servers);
+        self.expect(now, result);
+        if self.damage.is_none() {
+            let result = servers.iter().try_for_each(groups::check_replay);
+            self.expect(now, result);
+        }
+        // What was under way for long may have come after that.
+        self.expect_group_read(now, swarm, servers);
+        if !self.are_decisions_kept() {
+            self.mark("something was lost or damaged, as it may be");
+        } else if history.transfers().next().is_some() {
+            self.mark("transactions were checked to their ends");
+            let result = transactions::check_ended(swarm, servers, history);
+            self.expect(now, result);
+        }
+        self.check_what_was_seen(now, swarm, servers, history);
+        let result = self.check_last_calls(servers, history);
+        self.expect(now, result);
+    }
+
+    /// What holds however a world ended.
+    pub(in crate::world) fn check_what_was_seen(
+        &mut self,
+        now: Instant,
+        swarm: &Swarm,
+        servers: &[Server],
+        history: &History,
+    ) {
+        servers.iter().for_each(|server| self.check_logs(now, server));
+        let anomalies = history.check(|key| self.has_lost(servers, key), |value| swarm.key_of(value));
+        if let Some(first) = anomalies.first() {
+            self.violated(now, first.code, format!("{} ({} in all)", first.what, anomalies.len()));
+        }
+    }
+
+    fn has_lost(&self, servers: &[Server], key: Key) -> bool {
+        let id = partition_of(servers, key);
+        self.replication.losses.has_lost(|lost| Some(lost) == id)
+    }
+
+    /// R1: what was acknowledged has been read once more. L3: `acks=all` succeeds where enough replicas are in sync.
+    fn check_last_calls(&self, servers: &[Server], history: &History) -> Checked {
+        if let Some(key) = history.unread().find(|key| !self.has_lost(servers, *key)) {
+            return Err(("unseen", format!("{key:?}: records were acknowledged, and nobody can read any")));
+        }
+        for (key, why) in history.last_refusals.iter().filter(|(key, _)| !history.is_forgotten(*key)) {
+            let Some(id) = partition_of(servers, *key) else { continue };
+            let mut replicas = servers.iter().filter_map(|server| server.node.as_ref()?.topics()?.partitions.get(id));
+            if self.damage.is_none() && replicas.any(in_sync::takes_records) {
+                return Err(("L3", format!("{key:?}: no record is taken though everything is healed: {why}")));
+            }
+        }
+        Ok(())
+    }
+}
+
+/// By the first broker that knows of its topic.
+fn partition_of(servers: &[Server], key: Key) -> Option<TopicPartition> {
+    let mut all = servers.iter().filter_map(|server| server.node.as_ref()?.topics());
+    let topic = all.find_map(|topics| Some(topics.find(&topic_name(key.topic), TopicId::ZERO).ok()?.id))?;
+    Some(TopicPartition { topic, partition: key.partition })
+}

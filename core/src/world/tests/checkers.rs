@@ -1,0 +1,48 @@
+//! That what is checked at a world's end is checked: a record that no log has is said to have been acknowledged.
+
+use crate::{
+    time::Instant,
+    world::{
+        World,
+        history::{Key, Operation, Outcome, Recorded},
+        scenario::Scenario,
+    },
+};
+
+/// The code that the world ends with.
+fn ending(script: &str, key: Key) -> Option<&'static str> {
+    let text = format!("ottla 1\nbrokers 4\nvoters 3\nreplicas 3\ntopics 1\nwork send poll\nduration 12s\n{script}");
+    let mut world = World::new(Scenario::parse(&text).expect("it is a scenario"));
+    world.run_until(Instant::from_millis(1_000));
+    let operation =
+        Operation::Send { key, values: vec![7 << 40], outcome: Outcome::Acknowledged(1 << 20), is_once: true };
+    world.history.push(Recorded { visitor: 7, begun: world.now, ended: world.now, operation });
+    world.run();
+    world.violation().map(|violation| violation.code)
+}
+
+const KEY: Key = Key { topic: 0, partition: 0 };
+
+/// R1: one replica of three is nobody's excuse, though it is as many as must be in sync.
+#[test]
+fn a_fault_that_took_nothing_turns_no_check_off() {
+    let faults = [
+        "",
+        "at 8s kill 1 for 10ms\n",
+        "row commit\nat 8s power off 1 for 10ms\n",
+        "config min.insync.replicas=2\nat 8s replace disk 4\n",
+    ];
+    for script in faults {
+        assert_eq!(ending(script, KEY), Some("unseen"), "{script}");
+    }
+}
+
+#[test]
+fn a_partition_that_nobody_can_read_is_missed() {
+    assert_eq!(ending("", Key { topic: 5, partition: 0 }), Some("unseen"));
+}
+
+#[test]
+fn nothing_is_expected_of_a_topic_that_a_script_has_deleted() {
+    assert_eq!(ending("at 8s delete topic stays-0\n", KEY), None);
+}
