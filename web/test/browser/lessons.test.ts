@@ -168,6 +168,42 @@ test('who is back before a link has opened goes on with the lesson', async () =>
   expect(await tab.text('.lab-state')).not.toContain('Seed 7');
 });
 
+test.each([
+  ['a command', '#member-2 .danger'],
+  ['a fork', '#fork'],
+])('a lesson asks before it takes the place of a world with %s', async (_, button) => {
+  const link = await writeLink('ottla 1\nseed 7\nbrokers 3\nvoters 3\n');
+  const begin = async () => {
+    await tab.look(`location.hash = '#lessons'`);
+    await tab.click('.lessons a');
+  };
+  await tab.open(`${site.origin}/${link}`);
+  await tab.fill('[name=goto]', '3');
+  await tab.driver.press('Enter');
+  await tab.has('#now', '3.000000 s');
+  await tab.click(button);
+  await tab.has('#member-2[data-state=down], ottla-branch-table table');
+  const digest = await tab.text('#digest');
+  await begin();
+  await tab.until('the question', `return root.activeElement?.matches('ottla-lesson-question h2')`);
+  expect(await violations(tab)).toEqual([]);
+  await tab.screenshot('lesson-question');
+  await tab.click('#lesson-keep');
+  await tab.has('#digest', digest);
+  await begin();
+  await tab.click('#lesson-replace');
+  // What a lesson does is nobody's work, and neither is a world that was only looked at.
+  await tab.click('#lesson-do');
+  await tab.has('.steps > [data-done]');
+  await tab.click('#lesson-again');
+  await tab.has('.steps:not(:has([data-done]))');
+  await tab.look('location.hash = of', link);
+  await tab.click('#transport-step');
+  await begin();
+  await tab.has('#lesson-do:not(:disabled)');
+  expect(tab.errors).toEqual([]);
+});
+
 describe('as it looks', () => {
   for (const language of LANGUAGES)
     test(`on a phone, light and dark: ${language}`, async () => {

@@ -52,6 +52,8 @@ export class Branch extends Changing {
   chosen: LabEvent | undefined;
   /** The commands that were given here and not cut off since, newest last. */
   given: { at: number; lines: string }[] = [];
+  /** Somebody gave a command here, which no address holds. */
+  isChangedByHand = false;
   failure: Failure | undefined;
   isClosed = false;
   /** Raised by whatever moves time. */
@@ -169,12 +171,13 @@ export class Branch extends Changing {
   }
 
   /** What happens now, as a script says it. The future that was known is gone. Throws what the engine refuses. */
-  async command(lines: string): Promise<void> {
+  async command(lines: string, by: 'hand' | 'lesson' = 'hand'): Promise<void> {
     const wasPlaying = this.activity.kind === 'playing';
     const last = this.events.at(-1)?.number ?? -1;
     this.#turn++;
     try {
       this.state = await this.lab.command(lines);
+      this.isChangedByHand ||= by === 'hand';
       const { now } = this.state;
       this.given = [...this.given.filter(({ at }) => at < now), { at: now, lines }];
       this.recordedEnd = Math.min(this.recordedEnd, this.state.end);

@@ -35,6 +35,11 @@ export class LabSession extends Changing {
     super();
   }
 
+  /** There is more than the address leads back to: commands, or forks. */
+  get holdsWork(): boolean {
+    return this.branches.some(({ isChangedByHand, origin }) => isChangedByHand || origin.from !== undefined);
+  }
+
   /** What an address's hash says; the Lab's own last address opens nothing, and calls off what is opening. */
   async openAddress(hash: string): Promise<void> {
     const isOpen = hash === this.address;

@@ -99,7 +99,7 @@ export class Course extends Changing {
       const begun = this.#begun(step);
       if (step.lines && begun === undefined) {
         await branch.seek(Math.ceil(branch.state.now / BEAT) * BEAT);
-        await branch.command(step.lines);
+        await branch.command(step.lines, 'lesson');
       }
       const end = (begun ?? branch.state.now) + lengthOf(step);
       if (typeof step.then === 'number') await branch.seek(end);

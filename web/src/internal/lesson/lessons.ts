@@ -19,6 +19,8 @@ const ADDRESS = /^#lesson\/(\d+)$/;
 export class Lessons extends Changing {
   /** The one that is open, if any. */
   course: Course | undefined;
+  /** The one that begins only if somebody gives up what they did in the Lab: both have the one world. */
+  waiting: number | undefined;
 
   /** Of the one that is open, or on its way. */
   #number: number | undefined;
@@ -35,7 +37,8 @@ export class Lessons extends Changing {
 
   /** The hash that leads back to what is shown. */
   get address(): string {
-    return this.#number === undefined ? '#lessons' : `#lesson/${this.#number}`;
+    const number = this.waiting ?? this.#number;
+    return number === undefined ? '#lessons' : `#lesson/${number}`;
   }
 
   /** The lesson that an address names, or the list of them. */
@@ -45,6 +48,8 @@ export class Lessons extends Changing {
     // Somebody may have opened another world in the Lab meanwhile.
     const { branch } = this.course ?? {};
     if (number !== this.#number || !branch || !this.lab.branches.includes(branch)) return this.open(number);
+    this.waiting = undefined;
+    this.changed();
     if (this.lab.current !== branch) this.lab.show(branch);
     // Or be about to: that is called off.
     await this.lab.openAddress(this.lab.address);
@@ -52,6 +57,16 @@ export class Lessons extends Changing {
 
   /** Anew, if it is open. */
   async open(number: number): Promise<void> {
+    if (!this.lab.holdsWork) return this.replace(number);
+    this.waiting = number;
+    this.changed();
+    void this.lab.current?.pause();
+    // Nor does a world that was on its way take its place behind the question.
+    await this.lab.openAddress(this.lab.address);
+  }
+
+  /** In the place of whatever the Lab has open. */
+  async replace(number: number): Promise<void> {
     const lesson = LESSONS[number - 1];
     if (!lesson) return;
     this.#leave(number);
@@ -74,7 +89,7 @@ export class Lessons extends Changing {
 
   #leave(next: number | undefined): void {
     this.course?.close();
-    this.course = undefined;
+    this.course = this.waiting = undefined;
     this.#number = next;
     this.changed();
   }

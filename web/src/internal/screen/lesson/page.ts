@@ -6,6 +6,7 @@ import { text } from '../../locale.js';
 import { ClientList } from './client-list.js';
 import { LessonList } from './lesson-list.js';
 import { LessonPanel } from './lesson-panel.js';
+import { LessonQuestion } from './lesson-question.js';
 import { LogMap } from './log-map.js';
 import { RequestTimes } from './request-times.js';
 
@@ -13,12 +14,14 @@ export const LESSON_SCREENS: Record<string, CustomElementConstructor> = {
   'ottla-client-list': ClientList,
   'ottla-lesson-list': LessonList,
   'ottla-lesson-panel': LessonPanel,
+  'ottla-lesson-question': LessonQuestion,
   'ottla-log-map': LogMap,
   'ottla-request-times': RequestTimes,
 };
 
 export function lessonPage(lessons: Lessons): TemplateResult {
   const { lab, course } = lessons;
+  if (lessons.waiting !== undefined) return html`<ottla-lesson-question .lessons=${lessons}></ottla-lesson-question>`;
   if (!course)
     return html`
       <ottla-notice-list .notices=${lab.notices}></ottla-notice-list>
@@ -36,7 +39,7 @@ export function lessonPage(lessons: Lessons): TemplateResult {
         }
         ${course.lesson.isOfRequests ? html`<ottla-request-times .course=${course}></ottla-request-times>` : nothing}
         <ottla-client-list .course=${course}></ottla-client-list>
-        <ottla-violation-note .lab=${lab} .reopen=${() => lessons.open(course.number)}></ottla-violation-note>
+        <ottla-violation-note .lab=${lab} .reopen=${() => lessons.replace(course.number)}></ottla-violation-note>
         <p class="quiet-words">${text('lesson.closer')}</p>
         <ottla-transport .lab=${lab} .isBeside=${true}></ottla-transport>
         <ottla-event-list .lab=${lab}></ottla-event-list>
