@@ -14,6 +14,8 @@ const KINDS = {
   BatchesReplicated: undefined,
   HighWatermarkMoved: undefined,
   LeaderChanged: undefined,
+  LogTruncated: undefined,
+  SegmentsCompacted: undefined,
   IsrExpanded: 'replica',
   IsrShrunk: 'replica',
 } as const;

@@ -7,7 +7,10 @@ const COMMIT = 1;
 export type Marker = 'commit' | 'abort';
 
 /** How a transaction ended, if this is what its coordinator wrote into the log at its end; undefined of anybody's record. */
-export function markerOf({ attributes }: Pick<Batch, 'attributes'>, { key }: StoredRecord): Marker | undefined {
+export function markerOf(
+  { attributes }: Pick<Batch, 'attributes'>,
+  { key }: Pick<StoredRecord, 'key'>,
+): Marker | undefined {
   if ((attributes & CONTROL) === 0) return undefined;
   return key?.[3] === COMMIT ? 'commit' : 'abort';
 }

@@ -161,7 +161,7 @@ export const en = {
   'replicas.leaderless': 'Nobody leads.',
   'replicas.copies': 'Copies on brokers {replicas}; in sync: {inSync}.',
   'replicas.unled': '{topic}-{partition}: nobody leads from here on (epoch {epoch})',
-  'replicas.window': 'Drawn: the last {shown} of {all} records.',
+  'replicas.window': 'Drawn: the last {shown} of {all} offsets.',
   'replicas.ends': 'end {end}, watermark {watermark}',
   'replicas.fetched': 'last fetched offsets {from} – {to}',
   'replicas.fetched.one': 'last fetched offset {offset}',

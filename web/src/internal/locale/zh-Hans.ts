@@ -150,7 +150,7 @@ export const zhHans: Catalogue = {
   'replicas.leaderless': '没有领导者。',
   'replicas.copies': '副本在 Broker {replicas} 上，其中同步的：{inSync}。',
   'replicas.unled': '{topic}-{partition}：此后没有领导者（纪元 {epoch}）',
-  'replicas.window': '只画出 {all} 条消息中的最后 {shown} 条。',
+  'replicas.window': '只画出 {all} 个位移中的最后 {shown} 个。',
   'replicas.ends': '末端 {end}，高水位 {watermark}',
   'replicas.fetched': '最近拉取 {from} – {to}',
   'replicas.fetched.one': '最近拉取 {offset}',

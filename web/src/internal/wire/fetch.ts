@@ -1,6 +1,7 @@
 /** Fetch, in the last version that names topics by name. A replica that follows answers it as its leader does, up to what it knows is committed. */
 
-import { readBatch } from '../batch.js';
+import { readBatch, type BatchView } from '../batch.js';
+import { markerOf, type Marker } from '../marker.js';
 import { api } from './apis.js';
 import { array, int16, int32, int64, int8, nullableArray, nullableBytes, string, struct } from './types.js';
 
@@ -63,22 +64,51 @@ export function from(partition: number, offset: number, partitionMaxBytes: numbe
   return { partition, fetchOffset: BigInt(offset), partitionMaxBytes, ...nowhere };
 }
 
-/** Values by offset; null where there is none. Those of compressed batches and the marks of transactions are left out. */
-export function valuesOf(records: Uint8Array): Map<number, Uint8Array | null> {
-  const values = new Map<number, Uint8Array | null>();
+/** What a log has at an offset: a record's value, or the beginning of a long one, or why there is none to show. */
+export type Held = Uint8Array | null | Marker | 'compressed' | 'compacted';
+
+/** Of a value, in bytes: answers are not kept for the few words that are shown of them. */
+const KEPT = 256;
+
+/** Each offset from `first` on and before `end`, as far as the whole batches among `records` reach. */
+export function heldIn(records: Uint8Array, first: number, end: number): Map<number, Held> {
+  const held = new Map<number, Held>();
   const view = new DataView(records.buffer, records.byteOffset, records.byteLength);
-  for (let at = 0; at + 12 <= records.length;) {
-    const end = at + 12 + view.getInt32(at + 8);
-    if (end <= at || end > records.length) break;
+  for (let at = 0, next = first; at + 12 <= records.length && next < end;) {
+    const behind = at + 12 + view.getInt32(at + 8);
+    if (behind <= at || behind > records.length) break;
+    const batch = readBatch(records.subarray(at, behind));
+    if (!batch.isCrcRight) break;
     const base = Number(view.getBigInt64(at));
-    const isControl = end - at > 23 && (view.getInt16(at + 21) & 0x20) !== 0;
-    let offset = base;
-    for (const { name, value, content } of isControl ? [] : readBatch(records.subarray(at, end)).fields) {
-      if (name === 'offsetDelta') offset = base + Number(value);
-      if (name === 'valueLength') values.set(offset, value === '-1' ? null : new Uint8Array());
-      if (name === 'value' && content) values.set(offset, content);
+    const found = recordsOf(batch, base, view.getInt16(at + 21));
+    // Only compaction leaves offsets out, between batches and within them.
+    for (const last = base + view.getInt32(at + 23); next <= last && next < end; next++) {
+      const isPacked = batch.isCompressed && batch.records > 0 && next >= base;
+      const value = found.get(next);
+      held.set(next, value === undefined ? (isPacked ? 'compressed' : 'compacted') : beginning(value));
     }
-    at = end;
+    at = behind;
   }
-  return values;
+  return held;
+}
+
+function recordsOf({ fields }: BatchView, base: number, attributes: number): Map<number, Held> {
+  const found = new Map<number, Held>();
+  let offset = base;
+  let key: Uint8Array | null = null;
+  for (const { name, value, content } of fields) {
+    if (name === 'offsetDelta') [offset, key] = [base + Number(value), null];
+    if (name === 'key' && content) key = content;
+    if (name === 'valueLength') found.set(offset, value === '-1' ? null : new Uint8Array());
+    if (name === 'value' && content) found.set(offset, markerOf({ attributes }, { key }) ?? content);
+  }
+  return found;
+}
+
+/** Text is cut between two characters, or it would be none. */
+function beginning(held: Held): Held {
+  if (!(held instanceof Uint8Array)) return held;
+  let end = KEPT;
+  while (end > KEPT - 3 && ((held[end] ?? 0) & 0xc0) === 0x80) end--;
+  return held.slice(0, end);
 }

@@ -6,6 +6,10 @@ export const clusterEn = {
   'cluster.legend':
     'Rows are partitions, cells are records to open, by arrow keys too. Readers see those that are filled.',
   'cluster.records': 'Records from offset {from} on',
+  'cluster.held.commit': 'COMMIT marker',
+  'cluster.held.abort': 'ABORT marker',
+  'cluster.held.compressed': 'in a compressed batch',
+  'cluster.held.compacted': 'removed by compaction',
   'cluster.why.partition': 'Why is {partition} as it is?',
   'cluster.unheard': 'hears nothing of {brokers}',
   'cluster.late': 'hears {brokers} late',

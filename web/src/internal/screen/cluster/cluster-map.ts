@@ -71,7 +71,7 @@ export class ClusterMap extends Screen {
 
   override willUpdate(): void {
     const { live, cluster } = this.session;
-    if (cluster && this.isConnected) this.#records.look(cluster, live.standings);
+    if (cluster && this.isConnected) this.#records.look(cluster, live);
     if (this.#asked !== undefined) this.#inquiry.follow(this.session);
     this.#tellElections(this.#elections.look(live.standings));
   }

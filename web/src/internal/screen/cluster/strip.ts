@@ -2,6 +2,7 @@
 
 import { html, nothing, svg, type TemplateResult } from 'lit';
 import { text } from '../../locale.js';
+import type { Held } from '../../wire/fetch.js';
 import { content } from '../fragments.js';
 
 export const CELLS = 16;
@@ -78,7 +79,7 @@ export function lastOffsets({ from, to }: Range): number[] {
 export function lastRecords(
   offsets: readonly number[],
   ends: Ends,
-  values: ReadonlyMap<number, Uint8Array | null>,
+  values: ReadonlyMap<number, Held>,
   addressOf: AddressOf,
   unread: string,
 ): TemplateResult {
@@ -87,18 +88,24 @@ export function lastRecords(
       const state = cell(offset, ends);
       if (state === 'missing') return html`<li data-cell="missing" aria-hidden="true"></li>`;
       const value = values.get(offset);
-      return html`<li data-cell=${state}>
+      return html`<li data-cell=${value === 'compacted' ? value : state}>
         <a href=${addressOf(offset)} data-offset=${offset} tabindex="-1">
           <span class="of"><span class="visually-hidden">${text('record.offset')} </span>${offset}</span>
           ${
             state === 'open'
               ? html`<span class="quiet-words">${text('metadata.open')}</span>`
-              : html`<span class="value">${value === undefined ? unread : content(value, VALUE_MAX)}</span>`
+              : html`<span class="value">${value === undefined ? unread : heldWords(value)}</span>`
           }
         </a>
       </li>`;
     })}
   </ol>`;
+}
+
+function heldWords(held: Held): TemplateResult {
+  return typeof held === 'string'
+    ? html`<span class="none">${text(`cluster.held.${held}`)}</span>`
+    : content(held, VALUE_MAX);
 }
 
 function cell(offset: number, { logStart, highWatermark, logEnd }: Ends): string {
