@@ -71,3 +71,33 @@ test('what compaction removes while it is shown', async () => {
   await holds(0, ['removed by compaction', 'removed by compaction', 'c', 'd']);
   expect(tab.errors).toEqual([]);
 });
+
+test('a broker that is down takes no partition out of the drawing, and brings in none of a deleted topic', async () => {
+  const rows = (count: number) =>
+    tab.until(`${count} rows`, `return root.querySelectorAll('.replicas tbody').length === of`, count, 20_000);
+  await tab.look(`await ottla.cluster.createTopic({ name: 'single', partitions: 3, replicationFactor: 1 })`);
+  await show('twice', 2);
+  const write = (values: string[]) =>
+    tab.look(
+      `await ottla.cluster.produce({ topic: 'twice', partition: 0, records: of.map(value => ({ value })) })`,
+      values,
+    );
+  await write(['old', 'older']);
+  await holds(0, ['old', 'older']);
+  await tab.look('await ottla.cluster.killBroker(2)');
+  await tab.has('#member-2 .badge', 'fenced');
+  await tab.choose('#topic', 'single');
+  await tab.has('.replicas tbody', 'Copies on brokers 2;');
+  await rows(3);
+  await tab.click('.replicas tbody:has([data-replica=down]) button');
+  await tab.has('#why [data-cause=leaderless]');
+  await tab.look(`
+    await ottla.cluster.deleteTopic('twice');
+    await ottla.cluster.createTopic({ name: 'twice', partitions: 1, replicationFactor: 2 });`);
+  await write(['new']);
+  await tab.choose('#topic', 'twice');
+  await tab.has('.last .value', 'new');
+  await rows(1);
+  expect(await tab.look(`return root.querySelectorAll('.last li').length`)).toBe(2);
+  expect(tab.errors).toEqual([]);
+});

@@ -26,3 +26,11 @@ test('another topic is no election, nor is the first leader of a new one', () =>
   expect(elections.look(led('b', -1))).toEqual([]);
   expect(elections.look(led('b', 2))).toEqual([]);
 });
+
+test('who is down is not elected by what it told last', () => {
+  const elections = new Elections();
+  const down = { ...led('a', 1)[0]!, state: 'down' } as const;
+  const other = led('a', 2)[1]!;
+  elections.look([down, other]);
+  expect(elections.look([down, { ...other, partitions: [] }])).toEqual([]);
+});

@@ -5,7 +5,7 @@ import type { RunningCluster } from '../../cluster.js';
 import { failureOf } from '../../failure.js';
 import { newest } from '../../landmarks.js';
 import { text } from '../../locale.js';
-import { partitionsOf, type PartitionView } from '../../quorum.js';
+import type { PartitionView } from '../../quorum.js';
 import type { BrokerStanding } from '../../../public/types.js';
 import { glossary } from '../glossary.js';
 import { guardComposition, Screen } from '../screen.js';
@@ -19,6 +19,7 @@ import { Elections, type Election } from './elections.js';
 import { LinkDrag } from './link-drag.js';
 import { ReplicaRecords, type Values } from './replica-records.js';
 import { replicaTable, type Known } from './replicas.js';
+import { rowsOf } from './rows.js';
 import { Unrolling } from './unrolling.js';
 import { causeList } from './why-panel.js';
 
@@ -104,7 +105,7 @@ export class ClusterMap extends Screen {
         <div class="map">
           <p class="legend quiet-words">${standings.some(hasRecords) ? text('cluster.legend') : nothing}</p>
           ${brokerBoxes(standings, this.#links, member => this.#actions(member), chaosMarks)}
-          ${replicaTable(standings, this.#known, this.#unrolling.of(partitionsOf(standings)))}
+          ${replicaTable(standings, this.#known, this.#unrolling.of(rowsOf(standings, this.session.selectedTopic)))}
         </div>
         ${glossary(TERMS.map(term => [text(`term.${term}`), text(`term.${term}.words`)]))}
       </section>

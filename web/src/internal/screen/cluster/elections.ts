@@ -20,7 +20,8 @@ export class Elections {
     return partitionsOf(hosts).flatMap(({ topic, index, leader }) => {
       const name = `${topic}-${index}`;
       const from = before.get(name) ?? leader;
-      const to = leader < 0 ? from : leader;
+      // Once those that run have deleted a topic, one that is down still says that it leads.
+      const to = hosts.some(({ id, state }) => id === leader && state !== 'down') ? leader : from;
       this.#leaders.set(name, to);
       return from < 0 || to === from ? [] : [{ topic, partition: index, from, to }];
     });
