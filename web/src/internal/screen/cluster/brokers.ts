@@ -26,7 +26,7 @@ export function brokerBoxes<M extends Member>(
         data-link=${links.over(member.id) ?? nothing}
       >
         <div class="member-head">
-          <h3>${text('who.broker', { index: member.id })}</h3>
+          <h3 tabindex="-1">${text('who.broker', { index: member.id })}</h3>
           ${links.grip(member.id)}
         </div>
         <p class="member-state">

@@ -16,6 +16,7 @@ import { brokerBoxes } from './brokers.js';
 import { CellKeys } from './cells.js';
 import { chaosMarks, chaosMenu, isBroken, linkOf, mend, setLink, type ChaosDoor } from './chaos.js';
 import { Elections, type Election } from './elections.js';
+import { holdFocus } from './focus.js';
 import { LinkDrag } from './link-drag.js';
 import { ReplicaRecords, type Values } from './replica-records.js';
 import { replicaTable, type Known } from './replicas.js';
@@ -75,6 +76,12 @@ export class ClusterMap extends Screen {
     if (cluster && this.isConnected) this.#records.look(cluster, live);
     if (this.#asked !== undefined) this.#inquiry.follow(this.session);
     this.#tellElections(this.#elections.look(live.standings));
+  }
+
+  override update(changed: Map<PropertyKey, unknown>): void {
+    const giveBack = holdFocus(this);
+    super.update(changed);
+    giveBack?.();
   }
 
   #tellElections(elections: readonly Election[]): void {
