@@ -396,7 +396,10 @@ const STEPS: Record<string, (draft: Draft, event: TraceEvent) => void> = {
   ReadingPaused: (draft, event) => draft.paused.add(Number(event['connection'])),
   ReadingResumed: (draft, event) => draft.paused.delete(Number(event['connection'])),
   RequestDequeued: (draft, event) => enter(draft, event, 'handler'),
-  BatchAppended: (draft, event) => enter(draft, event, 'log'),
+  BatchAppended: (draft, event) => {
+    changeTopics(draft);
+    enter(draft, event, 'log');
+  },
   BatchesRead: (draft, event) => enter(draft, event, 'log'),
   RequestParked: (draft, event) => enter(draft, event, 'purgatory', { waitsFor: String(event['why']) }),
   RequestReleased: (draft, event) => enter(draft, event, 'handler', { waitsFor: undefined }),

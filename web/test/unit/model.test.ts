@@ -167,3 +167,8 @@ test('several brokers are shown as one, whatever numbers they give', () => {
   expect(occupancy(both)).toMatchObject({ purgatory: 1, log: 1 });
   expect(both.events.map(({ at }) => at)).toEqual([...both.events.map(({ at }) => at)].sort((a, b) => a - b));
 });
+
+test('a log grows before its high watermark moves, which may be never', () => {
+  const appended = event(1, 'BatchAppended', { request: 1, topic: 'T', partition: 0, offset: 0 });
+  expect(folded([appended]).topicChanges).toBe(1);
+});

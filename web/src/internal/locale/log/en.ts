@@ -5,6 +5,8 @@ export const logEn = {
   'segments.older': { one: '{count} older segment, then', other: '{count} older segments, then' },
   'segments.sealed': 'from offset {offset}: {size},',
   'segments.active': 'from offset {offset}: {size}, and growing.',
+  'segments.deleted':
+    'Records before offset {offset} are deleted (log start offset). Their bytes go with their segment.',
   'segments.unstable':
     'A transaction is open: readers of committed records see nothing from offset {offset} on (last stable offset).',
   'segments.compacted': {

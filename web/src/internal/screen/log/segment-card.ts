@@ -31,12 +31,15 @@ export class SegmentCard extends Screen {
   }
 
   #log({ id, name }: { id: string; name: string }, partition: Partition) {
-    if (!isKnown(partition))
+    const { standings } = this.session.live;
+    // Without a broker nobody answers for the topics, which stay as they were.
+    const isDown = (broker: number) => standings.some(({ id, state }) => id === broker && state === 'down');
+    if (!isKnown(partition) || partition.replicas.every(isDown))
       return html`<li data-partition=${partition.partition}>
         <code>${name}-${partition.partition}</code>
         <p class="quiet-words">${text('segments.unknown')}</p>
       </li>`;
-    const { leader, newestSegments, segments, highWatermark, lastStableOffset } = partition;
+    const { leader, newestSegments, segments, logStart, highWatermark, lastStableOffset } = partition;
     const left = this.session.live.modelOf(leader)?.compactions.get(`${id}-${partition.partition}`);
     const older = segments - newestSegments.length;
     return html`<li data-partition=${partition.partition}>
@@ -47,6 +50,11 @@ export class SegmentCard extends Screen {
           (segment, index) => words(segment, index === newestSegments.length - 1),
         )}
       </p>
+      ${
+        newestSegments.some(({ baseOffset }) => baseOffset < logStart)
+          ? html`<p class="quiet-words">${text('segments.deleted', { offset: number(logStart) })}</p>`
+          : nothing
+      }
       ${
         lastStableOffset < highWatermark
           ? html`<p class="held">${text('segments.unstable', { offset: number(lastStableOffset) })}</p>`
