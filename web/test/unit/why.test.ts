@@ -97,6 +97,7 @@ test('a partition whose replicas in sync are all down has nobody to lead it', ()
   const quorum = new FakeQuorum();
   quorum.end(3);
   expect(why(quorum, { leader: -1, inSync: [3] })).toEqual(['leaderless(candidates(down))']);
+  expect(why(quorum, { leader: -1, inSync: [] })).toEqual(['leaderless(none-in-sync(down))']);
   expect(why(quorum, { leader: -1, inSync: [2, 3] })).toEqual(['leaderless(election)']);
   quorum.end(2);
   quorum.end(1);

@@ -29,6 +29,8 @@ export const whyEn = {
   'cause.learns': 'All in sync have the rest. The leader learns that from their next Fetch.',
   'cause.out': 'Broker {broker} is not in sync: nobody waits for it, and it may not lead.',
   'cause.catching-up': 'It is catching up. Records that it lacks: {missing}.',
+  'cause.none-in-sync':
+    'No replica is in sync. The controller waits for one that was to the last: the others may lack records that were acknowledged.',
   'cause.down': 'Broker {broker} is down.',
   'cause.paused': 'Broker {broker} is paused: nothing happens in it.',
   'cause.replaced': 'If this lasts, the controller fences it and appoints another leader.',

@@ -23,6 +23,7 @@ export const whyZhHans: Record<keyof typeof whyEn, Message> = {
   'cause.learns': '所有同步副本都已有其余的消息。领导者会从它们的下一次 Fetch 得知。',
   'cause.out': 'Broker {broker} 不同步：没有谁等它，它也不能成为领导者。',
   'cause.catching-up': '它正在追赶：还缺 {missing} 条消息。',
+  'cause.none-in-sync': '没有同步副本。控制器在等直到最后仍保持同步的副本回来：其他副本可能缺少已确认的消息。',
   'cause.down': 'Broker {broker} 已停机。',
   'cause.paused': 'Broker {broker} 停顿中：进程里什么都不发生。',
   'cause.replaced': '如果一直这样，控制器会隔离它并指定新的领导者。',

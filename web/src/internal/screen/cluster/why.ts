@@ -55,9 +55,15 @@ function made(event: Dated | undefined, field: string, value: number): Dated | u
 
 const list = (ids: readonly number[]) => ids.toSorted((a, b) => a - b).join(', ');
 
-function leaderless({ standings, partition: { inSync } }: Asked): Cause {
+function leaderless({ standings, partition: { inSync, replicas } }: Asked): Cause {
   const controller = controllerOf(standings);
   if (controller === undefined) return cause('leaderless', {}, [noController(standings)]);
+  // The last one leaves the list too, and stays eligible (KIP-966). Which one that was, no standing says.
+  if (inSync.length === 0) {
+    const away = standings.filter(({ id }) => replicas.includes(id));
+    const troubles = away.flatMap(broker => brokerTrouble(standings, broker, controller) ?? []);
+    return cause('leaderless', {}, [cause('none-in-sync', {}, troubles)]);
+  }
   const candidates = inSync.flatMap(id => standings.filter(standing => standing.id === id));
   const able = candidates.filter(({ id, state }) => state === 'serving' && registrationOf(standings, id) === 'active');
   if (able.length > 0) return cause('leaderless', {}, [cause('election', { controller })]);
