@@ -46,7 +46,7 @@ test('the ends of transactions, and what is compressed', async () => {
     await ottla.cluster.produce({ ...place, compression: 'gzip', records: [{ value: 'a' }, { value: 'b' }] });
     await ottla.cluster.produce({ ...place, records: [{ key: 'k', value: null }, { value: '' }] });`);
   await holds(0, ['to commit', 'COMMIT marker', 'to abort', 'ABORT marker']);
-  await holds(1, ['in a compressed batch', 'in a compressed batch', 'null', 'empty']);
+  await holds(1, ['compressed', 'compressed', 'null', 'empty']);
   expect([await violations(tab), tab.errors].flat()).toEqual([]);
 });
 
@@ -68,7 +68,7 @@ test('what compaction removes while it is shown', async () => {
     }`);
   await holds(0, ['a', 'b', 'c', 'd']);
   await tab.look(`await ottla.cluster.alterConfigs('compacted', { 'cleanup.policy': 'compact' })`);
-  await holds(0, ['removed by compaction', 'removed by compaction', 'c', 'd']);
+  await holds(0, ['compacted away', 'compacted away', 'c', 'd']);
   expect(tab.errors).toEqual([]);
 });
 
