@@ -34,6 +34,8 @@ pub(super) struct ReplicationGhost {
     compacted_to: SortedMap<TopicPartition, Offset>,
     /// Who led each partition in which epoch.
     leaders: SortedMap<(TopicPartition, LeaderEpoch), i32>,
+    /// The last epoch that each broker was told of, and in which life.
+    epochs: SortedMap<(BrokerId, TopicPartition), (u32, LeaderEpoch)>,
     /// Partitions whose leader, by its server, moved the watermark or got another in-sync set in this step.
     touched: SortedSet<(TopicPartition, u32)>,
     /// Replicas that joined the in-sync set of such a partition in this step.
@@ -48,6 +50,7 @@ impl ReplicationGhost {
             committed: SortedMap::new(),
             compacted_to: SortedMap::new(),
             leaders: SortedMap::new(),
+            epochs: SortedMap::new(),
             touched: SortedSet::new(),
             joined: Vec::new(),
         }
@@ -73,10 +76,14 @@ impl ReplicationGhost {
         }
     }
 
-    /// R7: a partition has at most one leader per epoch. R1: who leads has everything that was committed.
+    /// R7: a partition has at most one leader per epoch, and epochs at a broker only rise. R1: who leads has everything that was committed.
     pub fn on_leader(&mut self, server: &Server, id: TopicPartition, epoch: LeaderEpoch, leader: i32) -> Checked {
         if !self.is_replicated || leader < 0 {
             return Ok(());
+        }
+        let before = self.epochs.insert((server.id, id), (server.life, epoch));
+        if let Some((_, before)) = before.filter(|before| *before > (server.life, epoch)) {
+            return Err(("R7", format!("{id:?}: {} goes back from epoch {before} to {epoch}", server.id)));
         }
         let known = *self.leaders.entry((id, epoch)).or_insert(leader);
         if known != leader {
