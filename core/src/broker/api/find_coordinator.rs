@@ -2,15 +2,16 @@
 //!
 //! Behaviour
 //! - Tells which broker coordinates a group or a transactional id: the leader of the partition of `__consumer_offsets` or
-//!   `__transaction_state` that its name falls to. A
-//!   topic that is missing is created, whatever `auto.create.topics.enable` says, and clients ask again
-//!   (COORDINATOR_NOT_AVAILABLE).
+//!   `__transaction_state` that its name falls to. A topic that is missing is created, whatever `auto.create.topics.enable` says,
+//!   and clients ask again (COORDINATOR_NOT_AVAILABLE).
 //!
 //! Versions
 //! - 1 kinds of keys, error message · 3 flexible · 4 several keys · 6 share groups
 //!
 //! Differs from Kafka
 //! - An error comes without words.
+//! - In a cluster of fewer brokers than `offsets.topic.replication.factor` or `transaction.state.log.replication.factor` the topic
+//!   gets a replica on each; Kafka has no coordinator until there are enough.
 //! - There are no share groups, so their coordinators are never available.
 
 use kafka_wire::{FindCoordinatorRequest, FindCoordinatorResponse, find_coordinator_response::Coordinator};

@@ -52,6 +52,19 @@ fn name_voters(address: SocketAddr) {
 }
 
 #[test]
+fn one_broker_that_is_told_to_vote_is_a_quorum() {
+    let dir = tempfile::tempdir().unwrap();
+    let epochs = [(); 2].map(|()| {
+        let host = Program::start(HOST, &["--voters", "1", "--port", "0", "--data", dir.path().to_str().unwrap()]);
+        let status = said(host.address(), QUORUM, STATUS);
+        assert_eq!((value(&status, "LeaderId"), ids(&members(&status, "CurrentVoters"))), ("1", vec![1]));
+        host.stop();
+        value(&status, "LeaderEpoch").parse::<i32>().unwrap()
+    });
+    assert!(epochs[0] < epochs[1], "{epochs:?}");
+}
+
+#[test]
 fn voters_come_and_go_and_are_known_after_a_restart() {
     let dir = tempfile::tempdir().unwrap();
     let arguments = ["--brokers", "4", "--voters", "3", "--port", "0", "--data", dir.path().to_str().unwrap()];

@@ -46,7 +46,7 @@ export const codesZhHans: Record<keyof typeof codesEn, Message> = {
   'invariant.P4': '任何字节都不会引起崩溃（panic）。',
   'invariant.P5': '同样的输入得到同样的跟踪摘要：原生运行两次如此，在 wasm 中也是如此。',
   'invariant.L2': '每个拥有合格副本的分区都有领导者副本。',
-  'invariant.L1': '在三个选举超时之内出现一个控制器，纪元不再上升。',
+  'invariant.L1': '只有一个控制器；最后一次重启后，二十个选举超时之内纪元不再上升。',
   'invariant.Q8': '领导者从不加载快照；快照的 id 是它不含的末端，一旦大于 0 就等于日志起点。',
   'invariant.L12': '只有单向能通的链路不会让选举一直进行下去。',
   'invariant.L3': '每个写入请求都得到应答；只要有足够的副本保持同步，acks=all 就会成功。',
