@@ -9,7 +9,7 @@
 //! - 2 PRODUCER_FENCED · 3 flexible · 4 TRANSACTION_ABORTABLE · 5 another epoch with every end (KIP-890)
 //!
 //! Differs from Kafka
-//! - A commit that comes after its transaction was aborted for lasting too long is PRODUCER_FENCED; Kafka says INVALID_TXN_STATE.
+//! - A commit that comes after its transaction was aborted, as for lasting too long, is PRODUCER_FENCED; Kafka says INVALID_TXN_STATE.
 //! - A producer whose transaction is aborted for it in its last epoch, 32766, is fenced; Kafka gives it another id.
 
 use std::sync::Arc;

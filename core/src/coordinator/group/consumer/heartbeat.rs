@@ -158,7 +158,9 @@ fn replace(
 
 /// Its answer may have been lost, so that it says the epoch before; then it has no more than it was given (G2).
 fn check_epoch(member: &ConsumerMember, said: i32, owned: Option<&Assigned>) -> Result<(), Refusal> {
-    let has_less = || owned.is_some_and(|owned| owned.iter().all(|partition| member.assigned.contains(partition)));
+    // What the lost answer told it to give up is still its own.
+    let is_its_own = |partition| member.assigned.contains(partition) || member.revoking.contains(partition);
+    let has_less = || owned.is_some_and(|owned| owned.iter().all(is_its_own));
     let fenced = |size: &str| {
         let why = format!(
             "The consumer group member has a {size} member epoch ({said}) than the one known by the group coordinator \

@@ -161,6 +161,17 @@ fn who_is_behind_or_ahead_is_fenced() {
 }
 
 #[test]
+fn who_did_not_hear_that_there_is_more_to_give_up_is_not_fenced() {
+    let mut stage = Stage::new(3);
+    [0, 1, 0, 2].into_iter().for_each(|index| stage.beat(index, false).unwrap());
+    let before = stage.clients[0].owned.len();
+    stage.beat(0, true).unwrap();
+    assert!(stage.group.members[&stage.clients[0].id].epoch > stage.clients[0].epoch);
+    stage.beat(0, false).unwrap();
+    assert!(stage.clients[0].owned.len() < before);
+}
+
+#[test]
 fn an_expression_stands_for_the_topics_there_are() {
     let mut stage = Stage::new(1);
     let mut beating = Beating {
