@@ -1,8 +1,8 @@
 //! Which transactions were aborted, in a log that is read back.
 //!
-//! A transaction index that is gone or too short looks like one of a segment with fewer aborts. It is missed where a batch that is
-//! read anyway shows it: so where somebody has removed all indexes, as operators of Kafka do to have them made again. Of a segment
-//! that is not read, it is not missed, here or in Kafka.
+//! A transaction index that is gone or too short looks like one of a segment with fewer aborts. It is missed where records of an
+//! aborted transaction and its marker are read anyway: so where somebody has removed all indexes, as operators of Kafka do to have
+//! them made again. Otherwise it is not missed, as in Kafka.
 
 use super::LogRecovery;
 use crate::{

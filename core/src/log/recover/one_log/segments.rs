@@ -162,7 +162,7 @@ impl LogRecovery {
                     let marker = TransactionMarker::of_batch(batch);
                     let ended = self.producers.update(header, marker.as_ref(), self.now).ended();
                     aborted.extend(self.producers.aborted(ended));
-                } else if header.is_transactional() && header.base_offset >= self.start {
+                } else if header.is_transactional() && header.last_offset() >= self.start {
                     is_abort_lost |= self.is_abort_lost(base, batch);
                 }
                 return true;
