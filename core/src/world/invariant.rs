@@ -24,8 +24,8 @@ use std::time::Duration;
 use bytes::Bytes;
 
 use self::{
-    damage::Damage, exchange::Exchanges, ghost::Ghost, groups::GroupGhost, memory::Seen, quorum::QuorumGhost,
-    replication::ReplicationGhost, transactions::TransactionGhost,
+    damage::Damage, exchange::Exchanges, ghost::Ghost, groups::GroupGhost, losses::Evidence, memory::Seen,
+    quorum::QuorumGhost, replication::ReplicationGhost, transactions::TransactionGhost,
 };
 use super::{
     fault::Fault,
@@ -247,7 +247,7 @@ impl Invariants {
     /// logs where it is a document of the broker's. Gives topics and partitions; nothing for all of them.
     pub(super) fn on_damaged(&mut self, server: u32, file: &str) -> Option<(String, PartitionIndex)> {
         self.damage.add(server, file);
-        self.on_unseen_loss(server);
+        self.suspect(server, Evidence::None);
         self.quorum.forget(server);
         let (topic, partition) = layout::parse_partition_dir(layout::parse(file)?.0)?;
         Some((topic.to_owned(), partition))
@@ -255,21 +255,18 @@ impl Invariants {
 
     /// A broker may be without something that it had acknowledged. Others may have it.
     pub(super) fn on_loss(&mut self, server: u32) {
-        let own = self.ghosts.keys().filter(|(of, _)| *of == server);
-        own.for_each(|(_, id)| self.replication.losses.suspect(*id, server));
+        self.suspect(server, Evidence::InItsLog);
     }
 
-    /// The same, where no log will show what is gone: it cannot be read, or nobody is left who could lead it.
-    fn on_unseen_loss(&mut self, server: u32) {
-        self.on_loss(server);
+    fn suspect(&mut self, server: u32, evidence: Evidence) {
         let own = self.ghosts.keys().filter(|(of, _)| *of == server);
-        own.for_each(|(_, id)| _ = self.replication.losses.excuse(*id));
+        own.for_each(|(_, id)| self.replication.losses.suspect(*id, server, evidence));
     }
 
     /// K5: the broker's disk is another, empty one. True if nothing is damaged on those that stay.
     pub(super) fn on_disk_replaced(&mut self, server: u32) -> bool {
         self.mark("disk replaced");
-        self.on_unseen_loss(server);
+        self.suspect(server, Evidence::None);
         self.damage.forget(server);
         self.ghosts.retain(|(of, _), _| *of != server);
         self.quorum.forget(server);

@@ -1,6 +1,6 @@
 //! What must come about once everything is healed, and what is checked when all is over.
 
-use super::{Checked, Invariants, bounds, groups, in_sync, transactions};
+use super::{Checked, Invariants, bounds, groups, in_sync, quorum, transactions};
 use crate::{
     ids::{TopicId, TopicPartition},
     time::Instant,
@@ -89,7 +89,8 @@ impl Invariants {
         }
         if self.replication.losses.has_lost(|_| true) && in_sync::is_coordinator_lost(servers) {
             self.mark("a coordinator waits for an unclean election");
-            let result = self.check_partitions_settled(now, servers);
+            // Nobody has asked before how much all are to know, and the metadata log grows all the time.
+            let result = quorum::check_settled(servers, 0).and_then(|()| self.check_partitions_settled(now, servers));
             self.expect(now, result);
             return true;
         }
@@ -159,10 +160,14 @@ impl Invariants {
         if let Some(key) = history.unread().find(|key| !self.has_lost(servers, *key)) {
             return Err(("unseen", format!("{key:?}: records were acknowledged, and nobody can read any")));
         }
+        // Where metadata was lost, two producers may have been given one id.
+        if !self.damage.is_none() || self.replication.losses.is_all_lost() {
+            return Ok(());
+        }
         for (key, why) in history.last_refusals.iter().filter(|(key, _)| !history.is_forgotten(*key)) {
             let Some(id) = partition_of(servers, *key) else { continue };
             let mut replicas = servers.iter().filter_map(|server| server.node.as_ref()?.topics()?.partitions.get(id));
-            if self.damage.is_none() && replicas.any(in_sync::takes_records) {
+            if replicas.any(in_sync::takes_records) {
                 return Err(("L3", format!("{key:?}: no record is taken though everything is healed: {why}")));
             }
         }

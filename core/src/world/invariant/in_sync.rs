@@ -116,11 +116,11 @@ pub(super) fn check_settled(servers: &[Server], is_damaged: impl Fn(&Server, Top
                 None => return Err(("L2", format!("{id:?}: nobody leads, and no record is left to wait for"))),
             }
         };
-        if !decided.adding.is_empty() || !decided.removing.is_empty() {
-            return Err(("L6", format!("{id:?} is still being reassigned: {decided:?}")));
-        }
         if decided.in_sync.len() < decided.replicas.len() {
             return Err(("L4", format!("{id:?}: not all are in sync: {decided:?}")));
+        }
+        if !decided.adding.is_empty() || !decided.removing.is_empty() {
+            return Err(("L6", format!("{id:?} is still being reassigned: {decided:?}")));
         }
         let at = |broker: BrokerId| {
             let topics = servers.get(broker.0 as usize - 1)?.node.as_ref()?.topics()?;

@@ -98,7 +98,8 @@ impl Invariants {
     pub(super) fn on_compaction_begun(&mut self, now: Instant, server: &Server, id: TopicPartition) {
         self.mark("compaction");
         self.replication.begin_compaction(id, log_in(server, id).map_or(0, Log::log_end_offset));
-        (0..self.servers).for_each(|of| _ = self.ghost(of, id));
+        let replicas = self.ghosts.iter_mut().filter(|((_, of), _)| *of == id);
+        replicas.for_each(|(_, ghost)| ghost.set_compacted_to(self.replication.compacted_to(id)));
         if !self.damage.is_in_log(server, id) {
             let result = self.ghost(index_of(server), id).on_compaction_begun(server, id);
             self.expect(now, result);

@@ -4,36 +4,55 @@
 //! a replica:    sound ──its broker may have lost something──▶ suspect ──in sync again──▶ sound
 //! a partition:  kept ──`min.insync.replicas` suspects at once──▶ exposed ──something is seen to be gone──▶ lost
 //! ```
-//! Of what is kept, a loss is a violation. Of what is only exposed, everything else is still checked.
+//! Of what is kept, a loss is a violation. Of what is only exposed, what clients saw is still checked.
 
-use crate::{ids::TopicPartition, sorted::SortedSet, world::swarm::Swarm};
+use crate::{
+    ids::TopicPartition,
+    sorted::{SortedMap, SortedSet},
+};
 
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct Losses {
-    /// So many suspects expose a partition.
-    suspects_min: usize,
+    /// The fewest replicas on which anything of a partition was committed by right: so many suspects expose it. One, if none is known.
+    copies_min: SortedMap<TopicPartition, usize>,
     /// By partition, servers. What counts is what the controller must fear, not what a crash really took.
-    suspects: SortedSet<(TopicPartition, u32)>,
+    suspects: SortedMap<(TopicPartition, u32), Evidence>,
     exposed: SortedSet<TopicPartition>,
     lost: SortedSet<TopicPartition>,
     is_all_lost: bool,
 }
 
+/// Whether what a suspect lacks will be seen.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Evidence {
+    /// Its log is shorter then.
+    InItsLog,
+    /// Its log cannot be read, or is on a disk that is gone: nobody may ever lead the partition again.
+    None,
+}
+
 impl Losses {
-    pub fn new(swarm: &Swarm) -> Self {
-        Self {
-            suspects_min: (swarm.config.min_in_sync_replicas as usize).min(swarm.replicas as usize),
-            suspects: SortedSet::new(),
-            exposed: SortedSet::new(),
-            lost: SortedSet::new(),
-            is_all_lost: false,
+    /// The high watermark has moved, for which `copies` are enough.
+    pub fn on_committed(&mut self, id: TopicPartition, copies: usize) {
+        if self.copies_min.get(&id).is_none_or(|before| copies < *before) {
+            self.copies_min.insert(id, copies);
+            self.count_suspects(id);
         }
     }
 
-    pub fn suspect(&mut self, id: TopicPartition, server: u32) {
-        self.suspects.insert((id, server));
-        if self.suspects.range((id, 0)..=(id, u32::MAX)).count() >= self.suspects_min {
+    pub fn suspect(&mut self, id: TopicPartition, server: u32, evidence: Evidence) {
+        let known = self.suspects.entry((id, server)).or_insert(evidence);
+        *known = evidence.max(*known);
+        self.count_suspects(id);
+    }
+
+    fn count_suspects(&mut self, id: TopicPartition) {
+        let suspects = || self.suspects.range((id, 0)..=(id, u32::MAX)).map(|(_, evidence)| *evidence);
+        if suspects().count() >= self.copies_min.get(&id).copied().unwrap_or(1) {
             self.exposed.insert(id);
+            if suspects().any(|evidence| evidence == Evidence::None) {
+                self.lost.insert(id);
+            }
         }
     }
 
@@ -48,7 +67,7 @@ impl Losses {
         self.is_all_lost = true;
     }
 
-    /// Something of the partition that was committed is gone, or nobody could see whether it is. False: that may not be.
+    /// Something of the partition that was committed is gone. False: that may not be.
     pub fn excuse(&mut self, id: TopicPartition) -> bool {
         let is_exposed = self.is_exposed(id);
         if is_exposed {
@@ -57,8 +76,12 @@ impl Losses {
         is_exposed
     }
 
+    pub fn is_all_lost(&self) -> bool {
+        self.is_all_lost
+    }
+
     pub fn is_suspect(&self, id: TopicPartition, server: u32) -> bool {
-        self.is_all_lost || self.suspects.contains(&(id, server))
+        self.is_all_lost || self.suspects.contains_key(&(id, server))
     }
 
     pub fn is_exposed(&self, id: TopicPartition) -> bool {
@@ -73,23 +96,40 @@ impl Losses {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
-    use crate::{config::BrokerConfig, ids::TopicId};
+    use super::{Evidence::InItsLog, *};
+    use crate::ids::TopicId;
+
+    /// Of two partitions that are committed on two replicas.
+    fn two() -> (Losses, [TopicPartition; 2]) {
+        let ids = [0, 1].map(|partition| TopicPartition { topic: TopicId([1; 16]), partition });
+        let mut losses = Losses::default();
+        ids.iter().for_each(|id| losses.on_committed(*id, 2));
+        (losses, ids)
+    }
 
     #[test]
     fn only_as_many_suspects_at_once_as_must_be_in_sync_excuse_a_loss() {
-        let config = BrokerConfig { min_in_sync_replicas: 2, ..BrokerConfig::default() };
-        let mut losses = Losses::new(&Swarm { replicas: 3, config, ..Swarm::plain() });
-        let [id, other] = [0, 1].map(|partition| TopicPartition { topic: TopicId([1; 16]), partition });
-        losses.suspect(id, 0);
-        losses.suspect(other, 1);
+        let (mut losses, [id, other]) = two();
+        losses.suspect(id, 0, InItsLog);
+        losses.suspect(other, 1, InItsLog);
         losses.clear(id, 0);
-        losses.suspect(id, 1);
+        losses.suspect(id, 1, InItsLog);
         assert!(!losses.excuse(id));
-        losses.suspect(id, 2);
+        losses.suspect(id, 2, InItsLog);
         losses.clear(id, 1);
         assert!(!losses.has_lost(|_| true));
         assert!(losses.excuse(id) && !losses.excuse(other));
         assert!(losses.has_lost(|lost| lost == id) && !losses.has_lost(|lost| lost == other));
+        losses.on_committed(other, 1);
+        assert!(losses.excuse(other));
+    }
+
+    #[test]
+    fn a_disk_that_is_gone_is_a_loss_once_the_others_are_suspect_too() {
+        let (mut losses, [id, _]) = two();
+        losses.suspect(id, 0, Evidence::None);
+        assert!(!losses.has_lost(|_| true));
+        losses.suspect(id, 1, InItsLog);
+        assert!(losses.has_lost(|lost| lost == id));
     }
 }

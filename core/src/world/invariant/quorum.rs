@@ -310,7 +310,7 @@ impl QuorumGhost {
 
 /// L1: there is one controller, and all know it. L5: every broker serves, and has the metadata up to `target`: behind that
 /// the controller goes on, if only to say that it is there.
-fn check_settled(servers: &[Server], target: Offset) -> Checked {
+pub(super) fn check_settled(servers: &[Server], target: Offset) -> Checked {
     let clusters: Vec<&Cluster> = servers.iter().filter_map(|server| server.node.as_ref()?.cluster()).collect();
     if clusters.is_empty() {
         return Ok(());

@@ -45,7 +45,7 @@ pub(super) struct ReplicationGhost {
 impl ReplicationGhost {
     pub fn new(swarm: &Swarm) -> Self {
         Self {
-            losses: Losses::new(swarm),
+            losses: Losses::default(),
             is_replicated: swarm.is_replicated(),
             committed: SortedMap::new(),
             compacted_to: SortedMap::new(),
@@ -157,7 +157,15 @@ impl ReplicationGhost {
 
     /// R3, R4: what lies below a high watermark is the same everywhere and for ever.
     pub fn on_high_watermark(&mut self, server: &Server, id: TopicPartition, from: Offset, to: Offset) -> Checked {
-        let Some(log) = log_in(server, id).filter(|_| self.is_replicated) else { return Ok(()) };
+        let topics = server.node.as_ref().and_then(|node| node.topics());
+        let Some(partition) = topics.and_then(|topics| topics.partitions.get(id)).filter(|_| self.is_replicated) else {
+            return Ok(());
+        };
+        if let Some(placement) = partition.placement().filter(|_| partition.is_led()) {
+            self.losses
+                .on_committed(id, placement.replicas.len().min(partition.config().min_in_sync_replicas as usize));
+        }
+        let log = partition.log();
         let (start, end) = (log.log_start_offset().max(from), to.min(log.log_end_offset()));
         if start >= end {
             return Ok(());

@@ -118,6 +118,7 @@ impl World {
         let is_gone = server.storage.heal();
         server.disk.set_capacity(None);
         server.memory = None;
+        server.stopping = server.stopping.map(|_| Duration::ZERO);
         server.paused_until = server.paused_until.min(self.now);
         self.wake(index);
         if is_gone {

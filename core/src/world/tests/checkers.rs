@@ -1,4 +1,4 @@
-//! That what is checked at a world's end is checked: a record that no log has is said to have been acknowledged.
+//! The checks themselves: they miss a record that no log has, and blame no broker for what a script has done.
 
 use crate::{
     time::Instant,
@@ -9,9 +9,11 @@ use crate::{
     },
 };
 
-/// The code that the world ends with.
+const FOUR: &str = "ottla 1\nbrokers 4\nvoters 3\nreplicas 3\ntopics 1\nwork send poll\nduration 12s\n";
+
+/// The code that the world ends with, in which such a record is said to have been acknowledged.
 fn ending(script: &str, key: Key) -> Option<&'static str> {
-    let text = format!("ottla 1\nbrokers 4\nvoters 3\nreplicas 3\ntopics 1\nwork send poll\nduration 12s\n{script}");
+    let text = format!("{FOUR}{script}");
     let mut world = World::new(Scenario::parse(&text).expect("it is a scenario"));
     world.run_until(Instant::from_millis(1_000));
     let operation =
@@ -45,4 +47,20 @@ fn a_partition_that_nobody_can_read_is_missed() {
 #[test]
 fn nothing_is_expected_of_a_topic_that_a_script_has_deleted() {
     assert_eq!(ending("at 8s delete topic stays-0\n", KEY), None);
+}
+
+#[test]
+fn what_a_script_may_do_breaks_nothing() {
+    let scripts = [
+        "at 6s create topic one replicas=1; produce one k v; expect ok; power off 1; power off 2; power off 3; power off 4",
+        "at 6s alter topic stays-0 max.message.bytes=50",
+        "at 6s alter topic stays-0 cleanup.policy=compact",
+        "at 11999ms restart 1 for 1h",
+    ];
+    for script in scripts {
+        let text = format!("{FOUR}config min.insync.replicas=2\n{script}\n");
+        let mut world = World::new(Scenario::parse(&text).expect("it is a scenario"));
+        world.run();
+        assert_eq!(world.violation(), None, "{script}");
+    }
 }

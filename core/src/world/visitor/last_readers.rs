@@ -22,6 +22,8 @@ use crate::{
 /// Rest before a read that failed is tried again.
 const READ_AGAIN: Duration = Duration::from_millis(200);
 const DAY_MS: i64 = 24 * 3_600_000;
+const OF_THE_RECORD: [ErrorCode; 4] =
+    [ErrorCode::MessageTooLarge, ErrorCode::RecordListTooLarge, ErrorCode::InvalidRecord, ErrorCode::InvalidTimestamp];
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Reading {
@@ -50,7 +52,7 @@ impl Visitor {
     fn send_last(&mut self, swarm: &Swarm, now: Instant, key: Key) -> ClientCall {
         let values = vec![self.next_value()];
         let mut records = self.records(swarm, now, (&topic_name(key.topic), key.partition), &values, Acks::All);
-        // Too large for no limit, and ahead of no broker's clock.
+        // Within the limits that a seed draws, and ahead of no broker's clock.
         let (record, wall) = (&mut records.records[0], Clock::default().now(now).wall);
         record.value = Content::Bytes(values[0].to_be_bytes().to_vec().into());
         record.timestamp = Some(Timestamp(wall.0 - DAY_MS));
@@ -68,6 +70,8 @@ impl Visitor {
             Ok(Reply::Produce(records)) => records.into_iter().find_map(Result::err),
             result => result.err(),
         };
+        // A script may have set a topic so that it takes no such record.
+        let why = why.filter(|why| !matches!(why, ClientError::Kafka(error, _) if OF_THE_RECORD.contains(error)));
         history.last_refusals.extend(why.map(|why| (key, why)));
         self.ask_ends(now, key).into()
     }
