@@ -157,8 +157,14 @@ impl Invariants {
 
     /// R1: what was acknowledged has been read once more. L3: `acks=all` succeeds where enough replicas are in sync.
     fn check_last_calls(&self, servers: &[Server], history: &History) -> Checked {
-        if let Some(key) = history.unread().find(|key| !self.has_lost(servers, *key)) {
-            return Err(("unseen", format!("{key:?}: records were acknowledged, and nobody can read any")));
+        let is_forgotten =
+            |key| partition_of(servers, key).is_some_and(|id| in_sync::has_forgotten_who_may_lead(servers, id));
+        if let Some(key) = history.unread().find(|key| !self.has_lost(servers, *key) && !is_forgotten(*key)) {
+            let decided = partition_of(servers, key).and_then(|id| in_sync::controller(servers)?.partition(id));
+            return Err((
+                "unseen",
+                format!("{key:?}: records were acknowledged, and nobody can read any: {decided:?}"),
+            ));
         }
         // Where metadata was lost, two producers may have been given one id.
         if !self.damage.is_none() || self.replication.losses.is_all_lost() {
