@@ -275,7 +275,9 @@ impl Visitor {
                 (next.is_none().then(|| self.read_through(key)).flatten(), next)
             }
             // Retention has let go of what was to be read next.
-            What::Read { key } if is_out_of_range(&answer.result) => (None, Some(self.ask_end(now, key, true))),
+            What::Read { key } if is_refused(&answer.result, ErrorCode::OffsetOutOfRange) => {
+                (None, Some(self.ask_end(now, key, true)))
+            }
             What::Read { key } => {
                 self.on_read(key, answer.result, history);
                 let next = self.read_on(now, key);
@@ -310,7 +312,14 @@ impl Visitor {
                 self.cursors.insert(key, fetched.next_offset(from));
                 (Some(Operation::Poll { key, records }), None)
             }
-            result if is_out_of_range(&result) && self.work == Work::Busy => (None, Some(self.seek(now, key))),
+            result if is_refused(&result, ErrorCode::OffsetOutOfRange) && self.work == Work::Busy => {
+                (None, Some(self.seek(now, key)))
+            }
+            // Making it has failed, or a loss of power has taken it: without it there is little to be tested.
+            result if is_refused(&result, ErrorCode::UnknownTopicOrPartition) => {
+                self.has_topics = false;
+                (None, None)
+            }
             _ => (None, None),
         }
     }
@@ -373,14 +382,14 @@ fn is_definite(error: ErrorCode) -> bool {
     matches!(error, ErrorCode::MessageTooLarge | ErrorCode::InvalidRecord | ErrorCode::InvalidRequiredAcks)
 }
 
-fn is_out_of_range(result: &Result<Reply, ClientError>) -> bool {
+fn is_refused(result: &Result<Reply, ClientError>, with: ErrorCode) -> bool {
     // A client asks again in case the leader was another.
     let why = match result {
         Err(ClientError::TimedOut(Some(why))) => why,
         Err(why) => why,
         Ok(_) => return false,
     };
-    matches!(why, ClientError::Kafka(ErrorCode::OffsetOutOfRange, _))
+    matches!(why, ClientError::Kafka(error, _) if *error == with)
 }
 
 fn records_of(fetched: &Fetched, from: Offset) -> Vec<(Offset, u64)> {
