@@ -52,7 +52,8 @@ export const codesEn = {
   'invariant.P4': 'No bytes make anything panic.',
   'invariant.P5': 'The same inputs give the same trace digest, natively twice and in wasm.',
   'invariant.L2': 'Every partition with an eligible replica has a leader.',
-  'invariant.L1': 'There is one controller, and epochs stop rising within twenty election time-outs of the last restart.',
+  'invariant.L1':
+    'There is one controller, and epochs stop rising within twenty election time-outs of the last restart.',
   'invariant.Q8':
     'A leader never loads a snapshot; a snapshot’s id is its exclusive end and equals the log start once that is above 0.',
   'invariant.L12': 'A link that works one way only does not keep elections going.',
