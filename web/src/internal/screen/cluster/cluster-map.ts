@@ -7,6 +7,7 @@ import { newest } from '../../landmarks.js';
 import { text } from '../../locale.js';
 import type { PartitionView } from '../../quorum.js';
 import type { BrokerStanding } from '../../../public/types.js';
+import { holdFocus, type Refuge } from '../focus.js';
 import { glossary } from '../glossary.js';
 import { guardComposition, Screen } from '../screen.js';
 import { addressOf } from '../screens.js';
@@ -16,7 +17,6 @@ import { brokerBoxes } from './brokers.js';
 import { CellKeys } from './cells.js';
 import { chaosMarks, chaosMenu, isBroken, linkOf, mend, setLink, type ChaosDoor } from './chaos.js';
 import { Elections, type Election } from './elections.js';
-import { holdFocus } from './focus.js';
 import { LinkDrag } from './link-drag.js';
 import { ReplicaRecords, type Values } from './replica-records.js';
 import { replicaTable, type Known } from './replicas.js';
@@ -44,6 +44,12 @@ const TERMS = [
   'fenced',
   'kill',
 ] as const;
+
+const REFUGE: Refuge = {
+  near: control => control.closest('.member, [data-partition]')?.querySelector<HTMLElement>('h3, th button'),
+  otherwise: '#screen-title',
+  preventScroll: true,
+};
 
 export class ClusterMap extends Screen {
   /** Brokers that something is being done to. */
@@ -79,7 +85,7 @@ export class ClusterMap extends Screen {
   }
 
   override update(changed: Map<PropertyKey, unknown>): void {
-    const giveBack = holdFocus(this);
+    const giveBack = holdFocus(this, REFUGE);
     super.update(changed);
     giveBack?.();
   }

@@ -4,7 +4,12 @@ import { Part } from '../part.js';
 import type { Changing } from '../../changing.js';
 import type { Branch } from '../../lab/branch.js';
 import type { LabSession } from '../../lab/session.js';
-import { holdFocus } from './focus.js';
+import { holdFocus, type Refuge } from '../focus.js';
+
+const REFUGE: Refuge = {
+  near: control => control.closest('section')?.querySelector<HTMLElement>('h2:not(.visually-hidden)'),
+  otherwise: '#slider',
+};
 
 export abstract class LabScreen extends Part {
   static override properties = { lab: { attribute: false } };
@@ -30,7 +35,7 @@ export abstract class LabScreen extends Part {
   }
 
   override update(changed: Map<PropertyKey, unknown>): void {
-    const giveBack = holdFocus(this);
+    const giveBack = holdFocus(this, REFUGE);
     super.update(changed);
     giveBack?.();
   }
