@@ -115,6 +115,9 @@ describe.each(BROWSERS)('in %s', (_, start) => {
     expect(journal).toContain('kill 1 for 2s');
 
     const link = await writeLink(journal);
+    await tab.click('#draw');
+    await tab.click('#discard-yes');
+    await tab.until('another world', `return !root.querySelector('.break .done')`);
     for (const way of [() => tab.driver.upload('#lab-file', file), () => tab.look('location.hash = of', link)]) {
       await openSeed('1');
       await way();

@@ -326,6 +326,9 @@ test('what is broken is written down, goes into the file and the link, and comes
   const link = await tab.look<string>(`return root.querySelector('[name=line]').value`);
   expect(link).toMatch(/^http:\/\/127\.0\.0\.1:\d+\/#s=1\.[\w-]+$/);
 
+  await tab.click('#draw');
+  await tab.click('#discard-yes');
+  await tab.until('another world', `return !root.querySelector('.break .done')`);
   for (const way of [
     () => tab.driver.upload('#lab-file', file),
     () => tab.look('location.hash = of', new URL(link).hash),
@@ -380,6 +383,7 @@ test('what was aimed at and done in one world is not left over in the next', asy
   await tab.has('.break .done', 'kill 3');
   await tab.fill('[name=seed]', '5');
   await tab.driver.press('Enter');
+  await tab.click('#discard-yes');
   await tab.has('.lab-state', 'Seed 5');
   expect(await tab.text('#line-kill')).toBe('kill 1 for 2s');
   expect(await tab.text('.break')).not.toContain('Done at');

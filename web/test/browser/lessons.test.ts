@@ -185,13 +185,13 @@ test.each([
   await tab.has('#member-2[data-state=down], ottla-branch-table table');
   const digest = await tab.text('#digest');
   await begin();
-  await tab.until('the question', `return root.activeElement?.matches('ottla-lesson-question h2')`);
+  await tab.until('the question', `return root.activeElement?.matches('ottla-discard-question h2')`);
   expect(await violations(tab)).toEqual([]);
   await tab.screenshot('lesson-question');
-  await tab.click('#lesson-keep');
+  await tab.click('#discard-no');
   await tab.has('#digest', digest);
   await begin();
-  await tab.click('#lesson-replace');
+  await tab.click('#discard-yes');
   // What a lesson does is nobody's work, and neither is a world that was only looked at.
   await tab.click('#lesson-do');
   await tab.has('.steps > [data-done]');

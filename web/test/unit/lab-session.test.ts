@@ -52,8 +52,44 @@ test('what takes its place closes what was open', async () => {
   await lab.openSeed('1');
   await lab.fork();
   await lab.openSeed('2');
+  await lab.discard();
   expect(lab.branches).toHaveLength(1);
   expect(door.opened[0]?.isClosed).toBe(true);
+});
+
+test.each<[string, (lab: LabSession) => Promise<void>]>([
+  ['a seed', lab => lab.openSeed('7')],
+  ['a file', lab => lab.openFile(new Blob([TEXT]))],
+  ['a text', lab => lab.openText(TEXT)],
+  ['a link', async lab => lab.openAddress(await writeLink(TEXT))],
+])('%s takes the place of commands only once they are given up', async (_, open) => {
+  const { lab, door } = session();
+  await lab.openSeed('1');
+  const { current, address } = lab;
+  await current!.command('kill 1 for 2s');
+  await open(lab);
+  expect([lab.current === current, lab.address, lab.isOpening]).toEqual([true, address, false]);
+  expect(door.opened.map(({ isClosed }) => isClosed)).toEqual([false, true]);
+  lab.keep();
+  await lab.discard();
+  expect(lab.current).toBe(current);
+  await open(lab);
+  await lab.discard();
+  expect([lab.current?.state.seed, lab.waiting]).toEqual(['7', undefined]);
+  expect(await readLink(lab.address)).toBe(lab.text);
+});
+
+test('nothing is asked of what cannot be opened, after the way back, or where the engine has stopped', async () => {
+  const { lab } = session();
+  await lab.openSeed('1');
+  await lab.fork();
+  await lab.openText('ottla 2\n');
+  expect([lab.failure?.code, lab.waiting]).toEqual(['bad-scenario', undefined]);
+  await lab.openSeed('2');
+  await lab.openAddress(lab.address);
+  expect([lab.branches.length, lab.waiting]).toEqual([2, undefined]);
+  await lab.reopen();
+  expect([lab.branches.length, lab.waiting]).toEqual([1, undefined]);
 });
 
 test('what cannot be opened says why, once, and leaves open what was', async () => {

@@ -2,7 +2,7 @@
  * What the Lab has open: one text, and the courses of events that begin with it.
  *
  * Whatever opens a text (a link, a file, a seed, typing) ends in its link: the address always is the way back here.
- * What cannot be opened leaves open what was.
+ * What cannot be opened leaves open what was, and nothing takes the place of somebody's work before they have agreed.
  */
 
 import { Changing } from '../changing.js';
@@ -16,6 +16,16 @@ import { Branch } from './branch.js';
 export const BRANCHES_MAX = 6;
 export const SEED = /^[0-9]{1,20}$/;
 
+/** What would take the place of somebody's work. */
+export interface Waiting {
+  /** Its number, if it is a lesson. */
+  lesson?: number;
+  open(): Promise<void>;
+}
+
+/** `address`: where the text came by one. */
+type Read = () => Promise<{ text: string | undefined; address?: string }>;
+
 export class LabSession extends Changing {
   readonly notices = new Notices();
   branches: Branch[] = [];
@@ -27,6 +37,8 @@ export class LabSession extends Changing {
   address = '#lab';
   isOpening = false;
   failure: Failure | undefined;
+  /** For an answer: `discard` or `keep`. */
+  waiting: Waiting | undefined;
 
   #turn = 0;
   #forks = 0;
@@ -63,9 +75,32 @@ export class LabSession extends Changing {
     await this.#open(async () => ({ text }));
   }
 
-  /** Begins again with what was opened, after an engine that stopped. */
+  /** In the place of whatever is open, without a question. */
+  async replace(text: string, address?: string): Promise<void> {
+    await this.#open(async () => (address === undefined ? { text } : { text, address }), 'agreed');
+  }
+
+  /** Begins again with what was opened, after an engine that stopped: there is no work left to keep. */
   async reopen(): Promise<void> {
-    if (this.text !== undefined) await this.openText(this.text);
+    if (this.text !== undefined) await this.replace(this.text);
+  }
+
+  /** Time stands still behind the question, and a world that was on its way is called off. */
+  ask(waiting: Waiting): void {
+    this.#turn++;
+    this.isOpening = false;
+    this.waiting = waiting;
+    void this.current?.pause();
+    this.changed();
+  }
+
+  async discard(): Promise<void> {
+    await this.waiting?.open();
+  }
+
+  keep(): void {
+    this.waiting = undefined;
+    this.changed();
   }
 
   show(branch: Branch): void {
@@ -136,10 +171,10 @@ export class LabSession extends Changing {
     }
   }
 
-  async #open(read: () => Promise<{ text: string | undefined; address?: string }>): Promise<void> {
+  async #open(read: Read, loss: 'unasked' | 'agreed' = 'unasked'): Promise<void> {
     const turn = ++this.#turn;
     this.isOpening = true;
-    this.failure = undefined;
+    this.failure = this.waiting = undefined;
     this.changed();
     try {
       const { text: written, address } = await read();
@@ -149,7 +184,10 @@ export class LabSession extends Changing {
       const link = address ?? (await writeLink(text));
       const branch = await Branch.of(await this.door.open(text), { number: 0 });
       if (turn !== this.#turn) return void branch.close();
-      this.#enter(text, link, branch);
+      // Only here: what cannot be opened is worth no question, and commands can be given while a world opens.
+      if (loss === 'agreed' || !this.holdsWork) return this.#enter(text, link, branch);
+      void branch.close();
+      this.ask({ open: () => this.replace(text, link) });
     } catch (error) {
       if (turn !== this.#turn) return;
       this.failure = failureOf(error);

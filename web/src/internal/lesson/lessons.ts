@@ -19,8 +19,6 @@ const ADDRESS = /^#lesson\/(\d+)$/;
 export class Lessons extends Changing {
   /** The one that is open, if any. */
   course: Course | undefined;
-  /** The one that begins only if somebody gives up what they did in the Lab: both have the one world. */
-  waiting: number | undefined;
 
   /** Of the one that is open, or on its way. */
   #number: number | undefined;
@@ -33,6 +31,11 @@ export class Lessons extends Changing {
 
   get finished(): ReadonlySet<number> {
     return finishedLessons();
+  }
+
+  /** The one that begins only if somebody gives up what they did in the Lab: both have the one world. */
+  get waiting(): number | undefined {
+    return this.lab.waiting?.lesson;
   }
 
   /** The hash that leads back to what is shown. */
@@ -48,8 +51,7 @@ export class Lessons extends Changing {
     // Somebody may have opened another world in the Lab meanwhile.
     const { branch } = this.course ?? {};
     if (number !== this.#number || !branch || !this.lab.branches.includes(branch)) return this.open(number);
-    this.waiting = undefined;
-    this.changed();
+    this.lab.keep();
     if (this.lab.current !== branch) this.lab.show(branch);
     // Or be about to: that is called off.
     await this.lab.openAddress(this.lab.address);
@@ -57,12 +59,8 @@ export class Lessons extends Changing {
 
   /** Anew, if it is open. */
   async open(number: number): Promise<void> {
-    if (!this.lab.holdsWork) return this.replace(number);
-    this.waiting = number;
-    this.changed();
-    void this.lab.current?.pause();
-    // Nor does a world that was on its way take its place behind the question.
-    await this.lab.openAddress(this.lab.address);
+    if (this.lab.holdsWork) this.lab.ask({ lesson: number, open: () => this.replace(number) });
+    else await this.replace(number);
   }
 
   /** In the place of whatever the Lab has open. */
@@ -70,7 +68,7 @@ export class Lessons extends Changing {
     const lesson = LESSONS[number - 1];
     if (!lesson) return;
     this.#leave(number);
-    await this.lab.openText(lesson.world);
+    await this.lab.replace(lesson.world);
     const { current: branch, text } = this.lab;
     if (!branch || text !== lesson.world || this.#number !== number || this.course) return;
     this.course = new Course(lesson, number, branch, () => finishLesson(number));
@@ -89,8 +87,9 @@ export class Lessons extends Changing {
 
   #leave(next: number | undefined): void {
     this.course?.close();
-    this.course = this.waiting = undefined;
+    this.course = undefined;
     this.#number = next;
+    this.lab.keep();
     this.changed();
   }
 }

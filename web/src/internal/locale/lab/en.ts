@@ -19,6 +19,12 @@ export const labEn = {
   'open.opening': 'Opening …',
   'open.line': 'Line {line}:',
 
+  'discard.title': 'The Lab holds changes of yours',
+  'discard.words':
+    'What you are opening takes the place of this world, with your commands and forks. To keep a branch, save its journal or copy its link first.',
+  'discard.no': 'Stay with this world',
+  'discard.yes': 'Discard them and open it',
+
   'about.title': 'World',
   'about.seed': 'Seed {seed}',
   'about.build': 'Engine build',

@@ -18,6 +18,12 @@ export const labZhHans: Record<keyof typeof labEn, Message> = {
   'open.opening': '正在打开……',
   'open.line': '第 {line} 行：',
 
+  'discard.title': '实验室里有你做的改动',
+  'discard.words':
+    '要打开的内容会替换当前的模拟世界，你执行的命令和分叉都会丢失。想保留某个分支，请先保存运行记录或复制链接。',
+  'discard.no': '留在当前的模拟世界',
+  'discard.yes': '放弃改动并打开',
+
   'about.title': '模拟世界',
   'about.seed': '种子 {seed}',
   'about.build': '引擎构建版本',

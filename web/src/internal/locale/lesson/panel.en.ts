@@ -4,7 +4,6 @@ export const panelEn = {
   'lesson.lead':
     'Short lessons, one idea each. Every one runs a real cluster in this tab: what you see is what its brokers did.',
   'lesson.opening': 'Starting the cluster …',
-  'lesson.replace': 'The Lab holds changes of yours',
   'lesson.replace.words':
     'The lesson “{title}” takes the place of the world in the Lab, with your commands and forks. To keep a branch, save its journal or copy its link there first.',
   'lesson.replace.no': 'Back to the Lab',

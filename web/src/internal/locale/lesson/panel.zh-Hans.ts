@@ -6,7 +6,6 @@ export const panelZhHans: Record<keyof typeof panelEn, Message> = {
   'lesson.lead':
     '每课只讲一件事，几分钟就能学完。每课都在本标签页里运行一个真实的集群：你看到的，就是 Broker 实际做的。',
   'lesson.opening': '正在启动集群……',
-  'lesson.replace': '实验室里有你做的改动',
   'lesson.replace.words':
     '课程“{title}”会替换实验室里的集群，你执行的命令和分叉都会丢失。想保留某个分支，请先回实验室保存运行记录或复制链接。',
   'lesson.replace.no': '回到实验室',

@@ -2,11 +2,13 @@
 
 import { html, nothing } from 'lit';
 import type { LabSession } from '../../lab/session.js';
+import { text } from '../../locale.js';
 import { AboutPanel } from './about-panel.js';
 import { BranchTable } from './branch-table.js';
 import { BreakForm } from './break-form.js';
 import { BrokerTable } from './broker-table.js';
 import { CodeList } from './code-list.js';
+import { DiscardQuestion } from './discard-question.js';
 import { EventDetail } from './event-detail.js';
 import { EventList } from './event-list.js';
 import { LabState } from './lab-state.js';
@@ -24,6 +26,7 @@ export const LAB_SCREENS: Record<string, CustomElementConstructor> = {
   'ottla-break-form': BreakForm,
   'ottla-broker-table': BrokerTable,
   'ottla-code-list': CodeList,
+  'ottla-discard-question': DiscardQuestion,
   'ottla-event-detail': EventDetail,
   'ottla-event-list': EventList,
   'ottla-lab-state': LabState,
@@ -39,6 +42,7 @@ export const LAB_SCREENS: Record<string, CustomElementConstructor> = {
 export function labPage(lab: LabSession) {
   return html`
     <ottla-notice-list .notices=${lab.notices}></ottla-notice-list>
+    ${lab.waiting && lab.waiting.lesson === undefined ? question(lab) : nothing}
     <div class="columns lab-head" ?data-open=${lab.current !== undefined}>
       <ottla-open-form .lab=${lab}></ottla-open-form>
       ${lab.current ? html`<ottla-about-panel .lab=${lab}></ottla-about-panel>` : nothing}
@@ -46,6 +50,12 @@ export function labPage(lab: LabSession) {
     ${lab.current ? world(lab) : nothing}
     <ottla-code-list .lab=${lab}></ottla-code-list>
   `;
+}
+
+/** Above the world, not in its place: its journal can be saved before the answer, and a text that was typed stays. */
+function question(lab: LabSession) {
+  const asked = { words: text('discard.words'), no: text('discard.no'), yes: text('discard.yes') };
+  return html`<ottla-discard-question .lab=${lab} .asked=${asked}></ottla-discard-question>`;
 }
 
 function world(lab: LabSession) {

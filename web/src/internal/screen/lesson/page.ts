@@ -1,27 +1,27 @@
 /** Which parts a lesson shows, and in which order a reader and the keyboard meet them. */
 
 import { html, nothing, type TemplateResult } from 'lit';
+import { LESSONS } from '../../lesson/all.js';
 import type { Lessons } from '../../lesson/lessons.js';
 import { text } from '../../locale.js';
 import { ClientList } from './client-list.js';
 import { LessonList } from './lesson-list.js';
 import { LessonPanel } from './lesson-panel.js';
-import { LessonQuestion } from './lesson-question.js';
 import { LogMap } from './log-map.js';
+import { lessonWords } from './prose.js';
 import { RequestTimes } from './request-times.js';
 
 export const LESSON_SCREENS: Record<string, CustomElementConstructor> = {
   'ottla-client-list': ClientList,
   'ottla-lesson-list': LessonList,
   'ottla-lesson-panel': LessonPanel,
-  'ottla-lesson-question': LessonQuestion,
   'ottla-log-map': LogMap,
   'ottla-request-times': RequestTimes,
 };
 
 export function lessonPage(lessons: Lessons): TemplateResult {
   const { lab, course } = lessons;
-  if (lessons.waiting !== undefined) return html`<ottla-lesson-question .lessons=${lessons}></ottla-lesson-question>`;
+  if (lessons.waiting !== undefined) return question(lessons, lessons.waiting);
   if (!course)
     return html`
       <ottla-notice-list .notices=${lab.notices}></ottla-notice-list>
@@ -47,4 +47,10 @@ export function lessonPage(lessons: Lessons): TemplateResult {
       </div>
     </div>
   `;
+}
+
+function question({ lab }: Lessons, number: number): TemplateResult {
+  const words = text('lesson.replace.words', { title: lessonWords(LESSONS[number - 1]!, 'title') });
+  const asked = { words, no: text('lesson.replace.no'), yes: text('lesson.replace.yes') };
+  return html`<ottla-discard-question .lab=${lab} .asked=${asked}></ottla-discard-question>`;
 }
