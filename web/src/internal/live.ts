@@ -2,7 +2,7 @@
  * What the cluster does right now: each broker's trace folded into a model, its standing, the topics and the status.
  *
  * Traces, standings and the status cost the brokers no request; the topics do (Metadata), so they are asked for only when
- * a trace says that they changed. A hidden page asks for nothing once it has something to show.
+ * a trace says that they changed, or a broker came or went. A hidden page asks for nothing once it has something to show.
  */
 
 import { Changing } from './changing.js';
@@ -43,6 +43,8 @@ export class Live extends Changing {
   #isStatusOld = false;
   #topicsAt = 0;
   #topicsSeen = 0;
+  /** How often a broker came or went, and its logs with it. Without a controller no trace tells of that. */
+  #comings = 0;
   /** Questions and answers overtake each other: both by the question's number. */
   #topicsAsked = 0;
   #topicsAnswered = 0;
@@ -98,7 +100,7 @@ export class Live extends Changing {
     this.broker = undefined;
     this.status = undefined;
     this.#standingsSeen = this.#metadataSeen = '';
-    this.#statusAt = this.#topicsAt = this.#topicsSeen = this.#logDirSeen = 0;
+    this.#statusAt = this.#topicsAt = this.#topicsSeen = this.#comings = this.#logDirSeen = 0;
     this.changed();
   }
 
@@ -148,7 +150,8 @@ export class Live extends Changing {
     let isChanged = (await this.#lookAtBrokers(cluster)) || isBusy;
 
     const now = performance.now();
-    const { logDirChanges, topicChanges } = this.model;
+    const { logDirChanges } = this.model;
+    const topicChanges = this.model.topicChanges + this.#comings;
     this.#isStatusOld ||= isBusy;
     const statusEvery = this.#isStatusOld ? STATUS_EVERY : STATUS_EVERY_AT_REST;
     if (now - this.#statusAt >= statusEvery || logDirChanges !== this.#logDirSeen) {
@@ -182,6 +185,7 @@ export class Live extends Changing {
     const standings = await cluster.standings(this.topic);
     const [seen, before] = [JSON.stringify(standings), this.#standingsSeen];
     if (seen === before || this.#cluster !== cluster) return false;
+    if (downOf(standings) !== downOf(this.standings)) this.#comings++;
     this.standings = standings;
     this.#standingsSeen = seen;
     for (const { id, state } of standings) {
@@ -212,4 +216,8 @@ export class Live extends Changing {
       this.#isAskingForMetadata = false;
     }
   }
+}
+
+function downOf(standings: readonly BrokerStanding[]): string {
+  return standings.flatMap(({ id, state }) => (state === 'down' ? id : [])).join();
 }

@@ -94,7 +94,10 @@ export class Cluster implements AsyncDisposable {
     await this.#engine.call('deleteTopic', [name]);
   }
 
-  /** What Metadata answers, and for each partition what its log says of itself. */
+  /**
+   * What Metadata answers, and for each partition what its log says of itself. Without a controller it is what the last one decided;
+   * while no broker serves, it waits for one, and after 30 seconds fails with REQUEST_TIMED_OUT.
+   */
   async topics(): Promise<Topic[]> {
     return (await this.#engine.call('topics', [])) as Topic[];
   }

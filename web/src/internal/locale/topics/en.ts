@@ -3,6 +3,9 @@ export const topicsEn = {
   'topics.title': 'Topics',
   'topics.none': 'There are no topics.',
   'topics.empty': 'No topics yet. Create the first one.',
+  'topics.no-controller':
+    'There is no active controller. Leaders and in-sync replicas stay as the last one left them, though their brokers may be down.',
+  'topics.no-broker': 'No broker runs. This is what they said last.',
   'create.title': 'New topic',
   'create.name': 'Name',
   'create.partitions': 'Partitions',

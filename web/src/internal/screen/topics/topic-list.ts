@@ -1,10 +1,11 @@
 /** Every topic of the cluster; one of them is the one that the topic's screens are about. */
 
 import { html, nothing } from 'lit';
-import type { Topic } from '../../../public/types.js';
+import type { BrokerStanding, Topic } from '../../../public/types.js';
 import { number, size } from '../../format.js';
 import { isKnown } from '../../known.js';
 import { text } from '../../locale.js';
+import { controllerOf } from '../../quorum.js';
 import { shownText } from '../fragments.js';
 import { Screen } from '../screen.js';
 import { addressOf } from '../screens.js';
@@ -33,13 +34,14 @@ export class TopicList extends Screen {
   }
 
   override render() {
-    const { topics } = this.session.live;
+    const { topics, standings } = this.session.live;
     return html`
       <section class="card topics" aria-labelledby="topics-title">
         <header class="card-bar">
           <h3 id="topics-title">${text('topics.title')}</h3>
           <span class="count">${number(topics.length)}</span>
         </header>
+        <div role="status">${topics.length === 0 ? nothing : standstill(standings)}</div>
         ${
           topics.length === 0
             ? html`<p class="empty">${text(this.session.canWrite ? 'topics.empty' : 'topics.none')}</p>`
@@ -102,4 +104,12 @@ export class TopicList extends Screen {
     const more = groups.length - GROUPS_SHOWN;
     return html`<a href=${addressOf('groups', topic)}>${shown}${more > 0 ? text('topics.groups.more', { count: more }) : nothing}</a>`;
   }
+}
+
+/** Brokers go on naming leaders that have died, as Kafka's do: only a controller chooses others. */
+function standstill(standings: readonly BrokerStanding[]) {
+  const isDown = standings.length > 0 && standings.every(({ state }) => state === 'down');
+  const isUndecided = standings.some(({ quorum }) => quorum) && controllerOf(standings) === undefined;
+  if (!isDown && !isUndecided) return nothing;
+  return html`<p class="banner">${text(isDown ? 'topics.no-broker' : 'topics.no-controller')}</p>`;
 }

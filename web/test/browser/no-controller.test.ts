@@ -1,0 +1,45 @@
+/** Two of three brokers die, and then the last: the Topics screen shows what is still known, and says what stands still. */
+
+import { expect, test } from 'vitest';
+import { violations } from './drive/axe.js';
+import { PAGE } from './drive/built.js';
+import { startChromium } from './drive/chromium.js';
+import { oneTab } from './drive/site.js';
+import type { Tab } from './drive/tab.js';
+
+let tab: Tab;
+
+oneTab(PAGE, startChromium, async (opened, site) => {
+  tab = opened;
+  await tab.open(`${site.origin}/#live/topics`);
+  await tab.look(`
+    await (await ottla.ready).createTopic({ name: 'lone', partitions: 3, replicationFactor: 1 });
+    for (const partition of [0, 1, 2]) await ottla.cluster.produce({ topic: 'lone', partition, records: [{ value: 'tea' }] });`);
+  await offsets('3');
+});
+
+const offsets = (figure: string) =>
+  tab.until(`${figure} offsets`, `return root.querySelector('.topics td')?.textContent === of`, figure, 20_000);
+
+test('without a controller the list follows the brokers that go, and says what does not', async () => {
+  expect(await tab.text('.topics [role=status]')).toBe('');
+  await tab.look(`await ottla.cluster.killBroker(1)`);
+  // The controller has had its last word.
+  await tab.has('.topic-head', 'none for now');
+  await offsets('≥\u00a02');
+  await new Promise(rested => setTimeout(rested, 2_000));
+  await tab.look(`await ottla.cluster.killBroker(2)`);
+  await offsets('≥\u00a01');
+  await tab.has('.topics .banner', 'no active controller');
+  expect(await violations(tab)).toEqual([]);
+  await tab.screenshot('no-controller');
+});
+
+test('without any broker the list says that it is old, and is new when they are back', async () => {
+  await tab.look(`await ottla.cluster.killBroker(3)`);
+  await tab.has('.topics .banner', 'No broker runs');
+  await tab.look(`await Promise.all([1, 2, 3].map(id => ottla.cluster.startBroker(id)))`);
+  await offsets('3');
+  await tab.until('no word of it', `return !root.querySelector('.topics .banner')`);
+  expect(tab.errors).toEqual([]);
+});
