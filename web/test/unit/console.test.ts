@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { wholly } from '../../src/internal/console/cluster.js';
 import { common, complete, type Names } from '../../src/internal/console/complete.js';
+import { wholly } from '../../src/internal/console/expression.js';
 import { formatOf } from '../../src/internal/console/commands/kcat/format.js';
 import { lettered } from '../../src/internal/console/commands/kcat/letters.js';
 import { wordsOf } from '../../src/internal/console/line.js';

@@ -1,7 +1,7 @@
 /** What several commands ask of the cluster. */
 
 import { sleep } from './sleep.js';
-import { illegalArgument } from './thrown.js';
+import { wholly } from './expression.js';
 import { Disconnected, type Asking } from '../wire/asking.js';
 import { DescribeConfigs, FindCoordinator, ListOffsets, Metadata } from '../wire/apis.js';
 import { NO_ID, type Of } from '../wire/types.js';
@@ -58,21 +58,6 @@ export async function topicsLike(
   return topics
     .filter(({ name, isInternal }) => name !== null && (hasInternal || !isInternal) && pattern.test(name))
     .sort((one, other) => (one.name! < other.name! ? -1 : 1));
-}
-
-/** A regular expression that someone typed, of whole names. */
-export function wholly(expression: string): RegExp {
-  const plain = expression
-    .trim()
-    .replaceAll(',', '|')
-    .replace(/\s/g, '')
-    .replace(/^["']+|["']+$/g, '');
-  try {
-    // On its own first: within the brackets `a)|(b` would pass, with one anchor for each half.
-    return new RegExp(`^(?:${new RegExp(plain, 'u').source})$`, 'u');
-  } catch {
-    throw illegalArgument(`${plain} is an invalid regex.`);
-  }
 }
 
 export async function configsOf(

@@ -168,10 +168,21 @@ async function namesOf(type: Type, asking: Around['asking']): Promise<string[]> 
   return answers.flatMap(({ groups }) => groups.map(({ id }) => id)).sort();
 }
 
+/** Commas within brackets belong to a value. From the end, because the tool goes by the next bracket behind a comma. */
+export function pairsOf(given: string): string[] {
+  const pairs: string[] = [];
+  let [end, isWithin] = [given.length, false];
+  for (let at = end - 1; at >= 0; at--) {
+    if ('[]'.includes(given[at]!)) isWithin = given[at] === ']';
+    if (given[at] !== ',' || isWithin) continue;
+    pairs.push(given.slice(at + 1, end));
+    end = at;
+  }
+  return [given.slice(0, end), ...pairs.reverse()];
+}
+
 async function alter(options: Given, { type, name }: Entity, { asking, out }: Around): Promise<void> {
-  const added = (options.text('add-config') ?? '')
-    // Commas within brackets belong to a value.
-    .split(/,(?=[^\]]*(?:\[|$))/)
+  const added = pairsOf(options.text('add-config') ?? '')
     .filter(pair => pair.trim())
     .map(pair => {
       const at = pair.indexOf('=');

@@ -5,7 +5,7 @@
  */
 
 import type { Received } from '../../../public/client/consumer.js';
-import { configsOf, metadata, wholly } from '../cluster.js';
+import { configsOf, metadata, topicsLike } from '../cluster.js';
 import { logged, type Around, type Command } from '../command.js';
 import { Absent, COMMON, parse, type Flags, type Options } from '../flags.js';
 import { propertiesOf } from '../properties.js';
@@ -71,7 +71,8 @@ export const consumer: Command = {
       } else {
         await tellMissing(options, `[Consumer clientId=${clientId}, groupId=${groupId}]`, around);
         const include = options.text('include');
-        await reader.subscribe({ topics: [include === undefined ? options.text('topic')! : wholly(include)] });
+        const like = include === undefined ? undefined : await topicsLike(around.asking, include);
+        await reader.subscribe({ topics: like?.map(({ name }) => name!) ?? [options.text('topic')!] });
       }
       const most = options.number('max-messages');
       const until = {

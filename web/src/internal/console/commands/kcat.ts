@@ -3,6 +3,7 @@
 import type { Consumer, Place } from '../../../public/client/consumer.js';
 import { configsOf, EARLIEST, LATEST, metadata, offsetsAt, type TopicPartition } from '../cluster.js';
 import type { Around, Command } from '../command.js';
+import { Expression } from '../expression.js';
 import { Absent } from '../flags.js';
 import { propertiesOf } from '../properties.js';
 import { readAll } from '../reading.js';
@@ -102,12 +103,23 @@ async function join(given: Lettered, around: Around): Promise<number> {
     given.has('q') ? undefined : err(`% Group ${given.text('G')} rebalanced: ${what}: ${names(partitions)}`);
   if (!given.has('q')) err('% Waiting for group rebalance');
   await reader.subscribe({
-    // A name that begins with ^ is an expression.
-    topics: given.rest.map(name => (name.startsWith('^') ? new RegExp(name, 'u') : name)),
+    topics: await topicsOf(given.rest, around),
     assigned: told('assigned'),
     revoked: told('revoked'),
   });
   return read(reader, given, around);
+}
+
+/** A name that begins with ^ is an expression. */
+async function topicsOf(names: readonly string[], { asking }: Around): Promise<string[]> {
+  const isExpression = (name: string) => name.startsWith('^');
+  const known = names.some(isExpression) ? (await metadata(asking)).topics.flatMap(({ name }) => name ?? []) : [];
+  const effort = { steps: 0 };
+  return names.flatMap(name => {
+    if (!isExpression(name)) return name;
+    const expression = new Expression(name, 'any part', effort);
+    return known.filter(topic => expression.test(topic));
+  });
 }
 
 async function read(reader: Consumer, given: Lettered, around: Around): Promise<number> {

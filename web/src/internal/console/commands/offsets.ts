@@ -1,7 +1,8 @@
 /** `kafka-get-offsets`. */
 
-import { metadata, offsetsAt, wholly, type TopicPartition } from '../cluster.js';
+import { metadata, offsetsAt, type TopicPartition } from '../cluster.js';
 import type { Command } from '../command.js';
+import { wholly, type Effort } from '../expression.js';
 import { COMMON, parse, type Flags, type Options } from '../flags.js';
 import { illegalArgument } from '../thrown.js';
 import { Thrown } from '../../wire/errors.js';
@@ -67,7 +68,8 @@ function filterOf(options: Options<keyof typeof FLAGS>): (each: TopicPartition) 
   if (rules !== undefined) {
     if (options.has('topic', 'partitions'))
       throw illegalArgument('--topic-partitions cannot be used with --topic or --partitions');
-    const all = rules.split(',').map(ruleOf);
+    const effort = { steps: 0 };
+    const all = rules.split(',').map(rule => ruleOf(rule, effort));
     return each => all.some(rule => rule(each));
   }
   const like = options.text('topic');
@@ -81,11 +83,11 @@ function filterOf(options: Options<keyof typeof FLAGS>): (each: TopicPartition) 
 }
 
 /** `topic:1`, `topic:0-3` without the 3, `topic:5-`, `topic:-3`, or just `topic`. */
-function ruleOf(rule: string): (each: TopicPartition) => boolean {
+function ruleOf(rule: string, effort: Effort): (each: TopicPartition) => boolean {
   const parts = /^([^:,]*)(?::(?:([0-9]*)|(?:([0-9]*)-([0-9]*))))?$/.exec(rule);
   if (!parts) throw illegalArgument(`Invalid rule specification: ${rule}`);
   const [, topic, only, from, to] = parts;
-  const pattern = topic ? wholly(topic) : /^/;
+  const pattern = topic ? wholly(topic, effort) : /^/;
   return ({ topic, partition }) =>
     pattern.test(topic) &&
     (only ? partition === Number(only) : partition >= Number(from ?? 0) && partition < Number(to || Infinity));

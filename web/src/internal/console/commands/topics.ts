@@ -142,7 +142,8 @@ export async function existing(options: TopicOptions, asking: Around['asking']):
 }
 
 function configOf(given: string): { name: string; value: string } {
-  const [name, value, ...more] = given.split(/\s*=\s*/);
+  // Blanks count from the first of them only: begun anew at each, a long row of them takes minutes.
+  const [name, value, ...more] = given.split(/(?:(?<!\s)\s+)?=\s*/);
   if (!name || value === undefined || more.length > 0)
     throw illegalArgument(
       'requirement failed: Invalid topic config: all configs to be added must be in the format "key=val".',
