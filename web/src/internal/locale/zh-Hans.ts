@@ -151,7 +151,7 @@ export const zhHans: Catalogue = {
   'replicas.copies': '副本在 Broker {replicas} 上，其中同步的：{inSync}。',
   'replicas.unled': '{topic}-{partition}：此后没有领导者（纪元 {epoch}）',
   'replicas.window': '只画出 {all} 个位移中的最后 {shown} 个。',
-  'replicas.ends': '末端 {end}，高水位 {watermark}',
+  'replicas.ends': '末端 {end}，高水位\u00a0{watermark}',
   'replicas.fetched': '最近拉取 {from} – {to}',
   'replicas.fetched.one': '最近拉取 {offset}',
   'replica.leader': '领导者',

@@ -1,0 +1,43 @@
+/** Where the cells of the Cluster screen lie: brokers are compared along a row, on a desk and on a phone. */
+
+import { expect, test } from 'vitest';
+import { PAGE } from './drive/built.js';
+import { startChromium } from './drive/chromium.js';
+import { oneTab } from './drive/site.js';
+import type { Tab } from './drive/tab.js';
+
+let tab: Tab;
+
+oneTab(PAGE, startChromium, async (opened, site) => {
+  tab = opened;
+  await tab.open(`${site.origin}/#live/cluster`);
+  await tab.look('await ottla.ready');
+});
+
+async function show(name: string): Promise<void> {
+  await tab.look('await ottla.cluster.createTopic(of)', { name, partitions: 1 });
+  await tab.choose('#topic', name);
+}
+
+test('an offset is at one height on all brokers, though followers have more to say', async () => {
+  await tab.driver.resize(1280, 800);
+  await show('level');
+  for (let count = 0; count < 5; count++)
+    await tab.look(`await ottla.cluster.produce({ topic: 'level', partition: 0, records: [{ value: 'tea' }] })`);
+  await tab.until('all cells', `return root.querySelectorAll('.last a[data-offset="4"]').length === 3`);
+  await tab.has('.fetched');
+  const tops = `return [...root.querySelectorAll('.last')].map(last => last.getBoundingClientRect().top)`;
+  expect(new Set(await tab.look<number[]>(tops)).size).toBe(1);
+});
+
+test('on a phone, that a record is not committed fits its cell', async () => {
+  await tab.driver.resize(360, 780);
+  await show('narrow');
+  await tab.look(`
+    const { leader } = (await ottla.cluster.topics()).find(({ name }) => name === 'narrow').partitions[0];
+    for (const id of [1, 2, 3]) if (id !== leader) await ottla.cluster.cutLink(id, leader);
+    await ottla.cluster.produce({ topic: 'narrow', partition: 0, acks: 1, records: [{ value: 'tea' }] });`);
+  await tab.has('.last [data-cell=open]', 'not committed yet');
+  const beyond = `const cell = root.querySelector('.last [data-cell=open] a'); return cell.scrollWidth - cell.clientWidth;`;
+  expect(await tab.look(beyond)).toBe(0);
+});
