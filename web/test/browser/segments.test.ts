@@ -22,6 +22,7 @@ test('records that are deleted, and still lie in their segment', async () => {
     `await ottla.cluster.produce({ topic: 'orders', partition: 0, records: [{ value: 'a' }, { value: 'b' }] })`,
   );
   await says('77 B');
+  expect(await tab.text('.log-segments')).toContain('From offset 0: 77 B');
   expect(await tab.text('.log-segments')).not.toContain('deleted');
   await tab.look(`await ottla.cluster.deleteRecords('orders', 0, 1n)`);
   await says('before offset 1 are deleted');
