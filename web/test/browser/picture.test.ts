@@ -33,7 +33,11 @@ test('the picture', async () => {
   await tab.look(ORDERS);
   await tab.choose('#topic', 'orders');
   await tab.has('.replicas [data-replica=leader]', 'end 8, watermark 8');
-  await tab.until('what each replica holds', ALL_READ);
+  // Followers learn of the last commit a moment later: a new leader would begin behind the old one.
+  await tab.until(
+    'all to be committed and read',
+    `if (root.querySelector('.last [data-cell=open]')) return false; ${ALL_READ}`,
+  );
   await tab.click('#member-3 .danger');
   await tab.has('#member-3 .badge', 'fenced');
   await tab.click('[data-partition="0"] button', 'Why?');
