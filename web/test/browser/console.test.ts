@@ -46,6 +46,20 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
 
   const ended = () => tab.has('.console button.primary', 'Run');
 
+  test('consumers find their topics by an expression that the browser would never be done with', async () => {
+    await tab.look(`
+      for (const topic of ['a'.repeat(60), 'tea']) {
+        await (await ottla.ready).createTopic({ name: topic, partitions: 1 });
+        await ottla.cluster.produce({ topic, partition: 0, records: [{ value: 'of ' + topic }] });
+      }`);
+    await type(`kafka-console-consumer --include '(.*)*x|tea' --from-beginning --max-messages 1`);
+    await tab.has('.said li', 'Processed a total of 1 messages');
+    await tab.has('.said li[data-kind="record"]', 'of tea');
+    await ended();
+    await type(`kcat -G readers -X auto.offset.reset=earliest -c 1 -f 'read %s' '^(.*)*x|te'`);
+    await tab.has('.said li', 'read of tea');
+  });
+
   test('a topic is made, written to, read and described', async () => {
     await type('kafka-topics.sh --create --topic typed --partitions 2 --replication-factor 3');
     await tab.has('.said li', 'Created topic typed.');
