@@ -2,7 +2,8 @@
 //! `ProducerStateManager`, `ProducerStateEntry` and `ProducerAppendInfo`; KIP-98, KIP-360, KIP-890).
 //!
 //! Differs from Kafka: a producer expires `producer.id.expiration.ms` after its last append, whatever timestamps its
-//! records carry; and a snapshot keeps all of the last five batches, so that a retry is known after a restart too.
+//! records carry and though they are deleted; and a snapshot keeps all of the last five batches, so that a retry is known after a
+//! restart too.
 
 mod snapshot;
 #[cfg(test)]

@@ -109,6 +109,10 @@ impl Segment {
         [self.log.clone(), self.index.clone(), self.time_index.clone(), self.transaction_index.clone()]
     }
 
+    pub fn index(&self) -> FileName {
+        self.index.clone()
+    }
+
     pub fn time_index(&self) -> FileName {
         self.time_index.clone()
     }

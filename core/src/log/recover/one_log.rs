@@ -7,6 +7,7 @@ use std::{collections::VecDeque, sync::Arc, time::Duration};
 
 use bytes::Bytes;
 
+use self::aborts::BelowSnapshot;
 use super::scan::Scan;
 use crate::{
     effect::{FileName, WriteOp},
@@ -24,7 +25,7 @@ use crate::{
         segment::Segment,
     },
     record::{BatchHeader, HEADER_BYTES},
-    sorted::{SortedMap, SortedSet},
+    sorted::SortedMap,
     time::Timestamp,
     trace::event::Mended,
 };
@@ -92,8 +93,7 @@ pub(super) struct LogRecovery {
     producers: ProducerState,
     /// What the transaction indexes say, by their segments.
     aborted: SortedMap<Offset, AbortedTransactions>,
-    /// Producers whose records were read below the snapshot, and no marker behind them yet.
-    in_transaction: SortedSet<ProducerId>,
+    below_snapshot: BelowSnapshot,
     /// Segments not yet begun: base offset and length of the log file.
     waiting: VecDeque<(Offset, u64)>,
     segments: Vec<Segment>,
@@ -152,7 +152,7 @@ impl LogRecovery {
             epochs: LeaderEpochs::default(),
             producers: ProducerState::new(options.producer_expiration),
             aborted: SortedMap::new(),
-            in_transaction: SortedSet::default(),
+            below_snapshot: BelowSnapshot::default(),
             waiting: VecDeque::new(),
             segments: Vec::new(),
             next_offset: 0,
@@ -175,7 +175,7 @@ impl LogRecovery {
                 Stage::Aborted(left) => match left.last() {
                     Some(base) => LogFile::TransactionIndex(*base),
                     None => {
-                        self.enter_snapshots(true);
+                        self.enter_snapshots();
                         continue;
                     }
                 },
@@ -230,10 +230,9 @@ impl LogRecovery {
                         self.aborted.insert(base, aborted);
                         self.stage = Stage::Aborted(left);
                     }
-                    // Which transactions were aborted is found out by reading all of the log.
                     None => {
-                        self.note_mended(Mended::IndexDamaged);
-                        self.enter_snapshots(false);
+                        self.distrust_aborted();
+                        self.enter_snapshots();
                     }
                 }
                 Ok(())
@@ -282,12 +281,12 @@ impl LogRecovery {
         }
     }
 
-    /// Goes on with the latest snapshot of the producers that can be had; with none unless `may_serve`.
-    fn enter_snapshots(&mut self, may_serve: bool) {
+    /// Goes on with the latest snapshot of the producers that can be had.
+    fn enter_snapshots(&mut self) {
         let of_snapshot = |file: &LogFile| if let LogFile::Snapshot(offset) = file { Some(*offset) } else { None };
         let mut candidates: Vec<Offset> = self.files.keys().filter_map(of_snapshot).collect();
         let most = self.point.max(self.start).min(self.indexed_to());
-        candidates.retain(|offset| may_serve && *offset <= most);
+        candidates.retain(|offset| *offset <= most);
         self.stage = Stage::Snapshot(candidates);
     }
 

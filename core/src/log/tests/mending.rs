@@ -3,11 +3,12 @@
 use super::{
     disk::Disk,
     follower::{Follower, assert_holds, listed, open},
-    world::{Fault, World, batch, transactional},
+    world::{Fault, World, batch, idempotent, transactional},
 };
 use crate::{
     effect::FileName,
     log::layout::{self, LogFile},
+    record::internal::TransactionMarker,
     rng::Rng,
 };
 
@@ -70,22 +71,24 @@ fn a_log_that_begins_anew_further_back_opens() {
     }
 }
 
+fn with_zeros(disk: &mut Disk) {
+    let indexes = files(disk, |file| matches!(file, LogFile::TransactionIndex(_)));
+    assert!(!indexes.is_empty());
+    indexes.iter().for_each(|file| disk.damage(file, |bytes| bytes.extend([0; 34])));
+}
+
+fn without_indexes_of_the_last(disk: &mut Disk) {
+    let last = files(disk, |file| matches!(file, LogFile::Log(_))).pop().expect("a segment");
+    let is_its_index = |file: &&FileName| file.starts_with(last.trim_end_matches("log")) && file.ends_with("index");
+    disk.names().iter().filter(is_its_index).for_each(|file| disk.lose(file));
+}
+
 #[test]
 fn what_was_aborted_is_known_however_often_its_mending_is_broken_off() {
-    let with_zeros = |disk: &mut Disk| {
-        let indexes = files(disk, |file| matches!(file, LogFile::TransactionIndex(_)));
-        assert!(!indexes.is_empty());
-        indexes.iter().for_each(|file| disk.damage(file, |bytes| bytes.extend([0; 34])));
-    };
     let as_in_a_swap = |disk: &mut Disk| {
         let is_of_first =
             |file| matches!(file, LogFile::TransactionIndex(0) | LogFile::TimeIndex(0) | LogFile::Index(0));
         files(disk, is_of_first).iter().for_each(|file| disk.lose(file));
-    };
-    let without_indexes_of_the_last = |disk: &mut Disk| {
-        let last = files(disk, |file| matches!(file, LogFile::Log(_))).pop().expect("a segment");
-        let is_its_index = |file: &&FileName| file.starts_with(last.trim_end_matches("log")) && file.ends_with("index");
-        disk.names().iter().filter(is_its_index).for_each(|file| disk.lose(file));
     };
     for damage in [with_zeros, as_in_a_swap, without_indexes_of_the_last] {
         for seed in (0..1_000).step_by(50) {
@@ -101,6 +104,30 @@ fn what_was_aborted_is_known_however_often_its_mending_is_broken_off() {
                 assert_holds(&log, &world.disk, &batches);
             }
         }
+    }
+}
+
+/// KIP-360: a producer is known for longer than its records are kept.
+#[test]
+fn finding_what_was_aborted_forgets_no_producer() {
+    for damage in [with_zeros, without_indexes_of_the_last] {
+        let mut follower = Follower::new(1);
+        let now = follower.world.now.wall;
+        follower.give(idempotent(1, now, (20, 0, 0)));
+        follower.give(batch(1, 9_000, now));
+        follower.give(transactional(1, now, (21, 0, 0)));
+        let marker =
+            TransactionMarker { producer_id: 21, producer_epoch: 0, coordinator_epoch: 1, is_committed: false };
+        follower.give(marker.batch(now));
+        follower.checkpoint();
+        follower.log.raise_start(&mut follower.world.turn(), &mut follower.dir, 2);
+        follower.checkpoint();
+        let Follower { mut world, batches, .. } = follower;
+        damage(&mut world.disk);
+        let (_, log) = open(&mut world);
+        assert_eq!(log.log_start_offset(), 2);
+        assert!(log.producers().get(20).is_some());
+        assert_holds(&log, &world.disk, &batches);
     }
 }
 

@@ -4,54 +4,96 @@
 //! aborted transaction and its marker are read anyway: so where somebody has removed all indexes, as operators of Kafka do to have
 //! them made again. Otherwise it is not missed, as in Kafka.
 
-use super::LogRecovery;
+use super::{LogRecovery, Stage};
 use crate::{
     effect::WriteOp,
-    error::Fatal,
     ids::*,
     log::{
-        aborted::AbortedTransactions,
+        aborted::{AbortedTransaction, AbortedTransactions},
         layout::{self, LogFile},
         producer_state::ProducerState,
         segment::Segment,
     },
     record::{Batch, internal::TransactionMarker},
+    sorted::SortedSet,
+    time::Timestamp,
     trace::event::Mended,
 };
 
+/// Who says what was aborted among the batches that the producers' snapshot includes.
+#[derive(Clone, Debug)]
+pub(super) enum BelowSnapshot {
+    /// The transaction indexes. With the producers whose records were read, and no marker behind them yet.
+    Indexed(SortedSet<ProducerId>),
+    /// The batches themselves, all of them: only who knows what each producer had begun can tell where an aborted transaction began.
+    /// The snapshot still says who the producers are, since it alone knows those whose records are deleted.
+    Read(ProducerState),
+}
+
+impl Default for BelowSnapshot {
+    fn default() -> Self {
+        Self::Indexed(SortedSet::new())
+    }
+}
+
+impl BelowSnapshot {
+    pub fn is_indexed(&self) -> bool {
+        matches!(self, Self::Indexed(_))
+    }
+}
+
+/// Takes notice of a producer's batch. Gives the transaction that it aborts.
+pub(super) fn follow(producers: &mut ProducerState, batch: &Batch, now: Timestamp) -> Option<AbortedTransaction> {
+    let marker = TransactionMarker::of_batch(batch);
+    let ended = producers.update(batch.header(), marker.as_ref(), now).ended();
+    producers.aborted(ended)
+}
+
 impl LogRecovery {
-    /// Takes notice of a durable batch of a transaction that the producers' snapshot includes. True if it aborts records that were
-    /// read, and the index of the segment at `base` does not say so.
-    pub(super) fn is_abort_lost(&mut self, base: Offset, batch: &Batch) -> bool {
+    /// Takes notice of a durable batch of a transaction that the producers' snapshot includes, and adds to `found` what it aborts that
+    /// no index is asked for. True if it aborts records that were read, and the index of the segment at `base` does not say so.
+    pub(super) fn is_abort_lost(&mut self, base: Offset, batch: &Batch, found: &mut Vec<AbortedTransaction>) -> bool {
         let header = batch.header();
+        let in_transaction = match &mut self.below_snapshot {
+            BelowSnapshot::Read(producers) => {
+                found.extend(follow(producers, batch, self.now));
+                return false;
+            }
+            BelowSnapshot::Indexed(_) if header.last_offset() < self.start => return false,
+            BelowSnapshot::Indexed(in_transaction) => in_transaction,
+        };
         let Some(marker) = TransactionMarker::of_batch(batch) else {
             if header.record_count > 0 {
-                self.in_transaction.insert(header.producer_id);
+                in_transaction.insert(header.producer_id);
             }
             return false;
         };
         let is_listed = || self.aborted.get(&base).is_some_and(|aborted| aborted.has_marker_at(header.base_offset));
-        self.in_transaction.remove(&header.producer_id) && !marker.is_committed && !is_listed()
+        in_transaction.remove(&header.producer_id) && !marker.is_committed && !is_listed()
     }
 
-    /// Without a snapshot: only who knows what each producer had begun can tell where an aborted transaction began.
-    pub(super) fn read_all_anew(&mut self) -> Result<(), Fatal> {
+    pub(super) fn distrust_aborted(&mut self) {
         self.note_mended(Mended::IndexDamaged);
-        (self.producers, self.snapshot) = (ProducerState::new(self.expiration), 0);
-        // What was to be mended of segments so far is found again.
+        self.below_snapshot = BelowSnapshot::Read(ProducerState::new(self.expiration));
+    }
+
+    /// Begins again with the snapshot: batches behind it may have been read already. What was to be mended of segments so far is found
+    /// again.
+    pub(super) fn read_all_anew(&mut self) {
+        self.distrust_aborted();
         self.cut.truncate(self.before_segments.0);
         self.write.truncate(self.before_segments.1);
         self.segments.clear();
         self.has_read_batches = false;
-        self.enter_segments()
+        self.stage = Stage::Snapshot(vec![self.snapshot]);
     }
 
-    /// What the transaction index says of batches that the producers' snapshot includes stands; all else was read again.
+    /// What the transaction index says of batches that the producers' snapshot includes stands, if it is believed; all else was read again.
     pub(super) fn mend_aborted(&mut self, segment: &mut Segment) {
         let base = segment.base_offset();
         let found = self.aborted.get(&base).cloned().unwrap_or_default();
         let mut all = found.clone();
-        all.truncate_offsets(self.snapshot);
+        all.truncate_offsets(if self.below_snapshot.is_indexed() { self.snapshot } else { 0 });
         segment.aborted().iter().for_each(|aborted| all.push(*aborted));
         let kept = all.common(&found);
         let (file, len) = (LogFile::TransactionIndex(base), u64::from(kept) * AbortedTransactions::ENTRY_BYTES);

@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 
 use bytes::Bytes;
 
-use super::{LogRecovery, Stage};
+use super::{LogRecovery, Stage, aborts::follow};
 use crate::{
     effect::WriteOp,
     error::Fatal,
@@ -16,7 +16,7 @@ use crate::{
         recover::scan::{Begin, Scan, Scanned},
         segment::Segment,
     },
-    record::{BatchHeader, internal::TransactionMarker},
+    record::BatchHeader,
     time::Timestamp,
     trace::event::Mended,
 };
@@ -59,7 +59,7 @@ impl LogRecovery {
         }
         let knows_epochs = self.epochs.rows().first().is_some_and(|row| row.1 <= first.max(self.start));
         let has_snapshot = self.files.contains_key(&LogFile::Snapshot(self.snapshot)) && self.snapshot > 0;
-        self.read_from = match knows_epochs && has_snapshot {
+        self.read_from = match knows_epochs && has_snapshot && self.below_snapshot.is_indexed() {
             true => self.point.min(self.snapshot).max(first),
             false => first,
         };
@@ -159,18 +159,17 @@ impl LogRecovery {
             if notice_epoch(header, &mut self.epochs, self.has_read_batches) {
                 self.has_read_batches = true;
                 if header.has_producer() && header.base_offset >= self.snapshot {
-                    let marker = TransactionMarker::of_batch(batch);
-                    let ended = self.producers.update(header, marker.as_ref(), self.now).ended();
-                    aborted.extend(self.producers.aborted(ended));
-                } else if header.is_transactional() && header.last_offset() >= self.start {
-                    is_abort_lost |= self.is_abort_lost(base, batch);
+                    aborted.extend(follow(&mut self.producers, batch, self.now));
+                } else if header.is_transactional() {
+                    is_abort_lost |= self.is_abort_lost(base, batch, &mut aborted);
                 }
                 return true;
             }
             false
         });
         if is_abort_lost {
-            return self.read_all_anew();
+            self.read_all_anew();
+            return Ok(());
         }
         aborted.into_iter().for_each(|aborted| scan.segment.aborted_mut().push(aborted));
         self.bytes_scanned += scan.segment.size() - before;
@@ -217,9 +216,12 @@ impl LogRecovery {
             }
         }
         if is_sealed && kept.1 == 0 && !segment.times().is_empty() {
-            // Whole or not at all: once it is there, the segment is not read again (`compact/swap.rs`).
+            // Whole or not at all, and after the other index: once it is there, the segment is not read again (`compact/swap.rs`).
+            if !segment.offsets().is_empty() {
+                self.cut.push(WriteOp::Put { file: segment.index(), bytes: segment.offsets().encode_from(0) });
+            }
             self.write.push(WriteOp::Put { file: segment.time_index(), bytes: segment.times().encode_from(0) });
-            kept.1 = segment.times().len();
+            kept = (segment.offsets().len(), segment.times().len());
         }
         segment.write_indexes(kept, &mut self.write);
         self.mend_aborted(&mut segment);
