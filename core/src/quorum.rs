@@ -56,7 +56,7 @@ use crate::{
 /// `controller.quorum.*`, with Kafka's defaults.
 #[derive(Clone, Copy, Debug)]
 pub struct QuorumOptions {
-    /// Drawn anew from here to twice as much.
+    /// Drawn anew from here to twice as much. Longer after elections that came to nothing.
     pub election_timeout: Duration,
     pub fetch_timeout: Duration,
     pub election_backoff_max: Duration,

@@ -186,8 +186,12 @@ impl Quorum {
         }
     }
 
+    /// The time-out doubles with each further epoch that has left no record, up to the fetch time-out: where two writes take longer
+    /// than it, every vote would come too late for ever (decision 21).
     pub(super) fn draw_election_at(&self, scene: &mut Scene<'_>) -> Instant {
-        let timeout = self.options.election_timeout;
+        let (least, most) = (self.options.election_timeout, self.options.fetch_timeout);
+        let in_vain = (self.state.epoch - self.log.last().epoch - 1).clamp(0, 16);
+        let timeout = (least * (1 << in_vain)).min(most).max(least);
         scene.now + timeout + std::time::Duration::from_micros(scene.rng.below(timeout.as_micros() as u64))
     }
 }

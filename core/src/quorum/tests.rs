@@ -50,7 +50,7 @@ fn who_led_before_a_crash_has_resigned() {
         _ => None,
     });
     assert_eq!(answers.collect::<Vec<_>>(), [Ok(Said::Vote { is_granted: false })]);
-    scene.now = quorum.next_deadline().unwrap();
+    scene.now = quorum.role().deadline().unwrap();
     quorum.on_tick(&mut scene);
     assert_eq!((quorum.role().name(), quorum.standing().epoch), ("unattached", 4));
 }
@@ -64,6 +64,19 @@ fn members_agree_when_nothing_goes_wrong() {
         net.expect_converged(&format!("{voters} voters, {observers} observers"));
         assert!(net.committed() > 300, "{} records in 20 s", net.committed());
         assert_eq!(net.highest_epoch(), 1, "nobody stands against a leader that is there");
+    }
+}
+
+/// L1: a vote is written twice before it counts, by who asks for it and by who gives it.
+#[test]
+fn disks_that_are_slower_than_an_election_get_a_leader() {
+    for seed in 0..20 {
+        let mut net = Net::new(seed, 3, 0, Faults::slow_disks());
+        net.run_for(15 * SECOND);
+        let leader = net.leader();
+        assert!(leader.is_some() && net.committed() > 0, "seed {seed}");
+        net.run_for(10 * SECOND);
+        assert_eq!(net.leader(), leader, "seed {seed}");
     }
 }
 

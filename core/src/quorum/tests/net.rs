@@ -18,19 +18,27 @@ pub struct Faults {
     late: u64,
     cut: u64,
     crash: u64,
-    sync: u64,
+    /// Microseconds that storage takes: the one at least, and up to the other more.
+    sync: (u64, u64),
+    options: QuorumOptions,
 }
 
 impl Faults {
     pub fn none() -> Self {
-        Self { loss: 0, twice: 0, late: 0, cut: 0, crash: 0, sync: 2_000 }
+        Self { loss: 0, twice: 0, late: 0, cut: 0, crash: 0, sync: (1, 2_000), options: QuorumOptions::default() }
+    }
+
+    /// Each write takes longer than an election may.
+    pub fn slow_disks() -> Self {
+        let options = QuorumOptions { election_timeout: Duration::from_millis(100), ..QuorumOptions::default() };
+        Self { sync: (200_000, 50_000), options, ..Self::none() }
     }
 
     pub fn draw(seed: u64) -> Self {
         let mut rng = Rng::new(!seed);
         let mut one = |most| if rng.below(2) == 0 { 0 } else { rng.below(most) };
         let (loss, twice, late, cut, crash) = (one(150), one(100), one(100), one(40), one(30));
-        Self { loss, twice, late, cut, crash, sync: 1 + one(60_000) }
+        Self { loss, twice, late, cut, crash, sync: (1, 1 + one(60_000)), ..Self::none() }
     }
 }
 
@@ -221,7 +229,7 @@ impl Net {
         let mut acts = Vec::new();
         let mut scene = Scene { now: self.now, rng: &mut self.rng, acts: &mut acts };
         let found = (self.members[member].durable, facts);
-        let quorum = Quorum::open(QuorumOptions::default(), key(member), voters, found, &mut scene);
+        let quorum = Quorum::open(self.faults.options, key(member), voters, found, &mut scene);
         self.members[member].quorum = Some(quorum);
         self.perform(member, acts);
     }
@@ -317,7 +325,7 @@ impl Net {
 
     fn sync(&mut self, member: usize) {
         let (life, end) = (self.members[member].life, self.members[member].log.len() as Offset);
-        let takes = 1 + self.rng.below(self.faults.sync);
+        let takes = self.faults.sync.0 + self.rng.below(self.faults.sync.1);
         self.after(takes, Event::Synced { member, life, end });
     }
 
@@ -331,7 +339,7 @@ impl Net {
                         Event::Persisted { member: other, .. } if *other == member => Some(at.0 - self.now.0),
                         _ => None,
                     });
-                    let takes = at.max().unwrap_or(0) + 1 + self.rng.below(self.faults.sync);
+                    let takes = at.max().unwrap_or(0) + self.faults.sync.0 + self.rng.below(self.faults.sync.1);
                     self.after(takes, Event::Persisted { member, life, version, state });
                 }
                 Act::Ask { to, ask, question } => {
