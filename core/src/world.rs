@@ -350,12 +350,13 @@ impl World {
     }
 
     fn heal(&mut self) {
+        // First: what is commanded meanwhile is a line that is still to come when the journal is played.
+        if self.is_short_of_messages() {
+            return self.schedule.push(self.now + HEAL_PUT_OFF, Occurrence::Heal);
+        }
         if !self.director.is_through() {
             self.is_heal_due = true;
             return;
-        }
-        if self.is_short_of_messages() {
-            return self.schedule.push(self.now + HEAL_PUT_OFF, Occurrence::Heal);
         }
         self.messages_at_heal = Some(self.messages());
         self.phase = Phase::Healing;

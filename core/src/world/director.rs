@@ -20,11 +20,12 @@ use super::{
     scenario::{
         Line, Scenario, ScenarioError,
         command::Command,
+        demand::Demand,
         expectation::{Expectation, State},
     },
 };
 use crate::{
-    client::{CallId, ClientAnswer, ClientCall, Question},
+    client::{CallId, ClientAnswer, ClientCall, ClientError, Question},
     effect::Input,
     time::Instant,
 };
@@ -49,6 +50,9 @@ pub(super) struct Director {
     is_watching: bool,
     /// What was commanded while it went on, for the journal.
     commanded: Vec<Line>,
+    /// When that began. What the journal that this world was made from has as given from then on does not happen.
+    branched_at: Option<Instant>,
+    demand: Demand,
 }
 
 impl Director {
@@ -59,7 +63,7 @@ impl Director {
             said.chain(faults.map(|(at, fault)| Line::at(at, vec![Command::Fault(fault)]))).collect();
         // What was said stands before what was drawn for the same moment, as in a text with all of them written out.
         timed.sort_by_key(|line| line.at);
-        let mut director = Self { timed: timed.into(), ..Self::default() };
+        let mut director = Self { timed: timed.into(), demand: Demand::of(&scenario.script), ..Self::default() };
         let follow = scenario.script.iter().filter(|line| line.at.is_none());
         let commands: Vec<Command> = follow.flat_map(|line| line.commands.iter().cloned()).collect();
         if !commands.is_empty() {
@@ -67,7 +71,7 @@ impl Director {
             let commands = std::iter::once(Command::Expect(serving)).chain(commands);
             director.begin(commands.collect(), Instant(0));
         }
-        director.look_ahead();
+        director.look_ahead(Instant(0));
         director
     }
 
@@ -100,8 +104,20 @@ impl Director {
         self.tracks.iter_mut().find(|track| track.number == number)
     }
 
-    fn look_ahead(&mut self) {
-        self.tracks.retain(|track| !track.is_over());
+    /// What was recorded beyond would have become something else.
+    fn branch(&mut self, at: Instant) {
+        if self.branched_at.is_none() {
+            self.branched_at = Some(at);
+            self.timed = self.timed.iter().filter(|line| !self.is_cut_off(line)).cloned().collect();
+        }
+    }
+
+    fn is_cut_off(&self, line: &Line) -> bool {
+        line.is_given && self.branched_at.is_some_and(|at| line.at >= Some(at))
+    }
+
+    fn look_ahead(&mut self, now: Instant) {
+        self.tracks.retain(|track| !track.is_over(now));
         self.is_watching = self.tracks.iter().any(Track::is_watching);
         let timed = self.timed.get(self.begun as usize).and_then(|line| line.at);
         let tracks = self.tracks.iter().filter_map(Track::next_at).min();
@@ -124,6 +140,7 @@ impl Director {
 impl World {
     /// Takes the script one command further.
     pub(super) fn direct(&mut self) {
+        self.invariants.on_directed();
         if let Some(number) = self.director.due(self.now) {
             self.go_on(number);
         }
@@ -197,6 +214,13 @@ impl World {
         self.hand_to_visitor(by, Input::Call(ClientCall::Ask { call, question }));
     }
 
+    /// The process ends through which the script has asked these, among others.
+    pub(super) fn on_calls_lost(&mut self, calls: Vec<CallId>) {
+        for call in calls {
+            self.on_script_answered(ClientAnswer { call, result: Err(ClientError::Disconnected) });
+        }
+    }
+
     /// An answer to the script.
     pub(super) fn on_script_answered(&mut self, answer: ClientAnswer) {
         let now = self.now;
@@ -224,12 +248,15 @@ impl World {
         if self.phase != super::Phase::Faults {
             return refused("this world is being healed, or over: nothing more happens to it");
         }
+        let at = Instant(self.now.0 + 1);
+        let line = Line { is_given: true, ..Line::at(at, commands.clone()) };
+        let demand = self.director.demand.with(&line).map_err(|why| ScenarioError { line: 1, why })?;
         self.run_until(self.now);
         if self.phase != super::Phase::Faults || self.violation().is_some() {
             return refused("this world is over: something is broken in it");
         }
-        let at = Instant(self.now.0 + 1);
-        let line = Line::at(at, commands.clone());
+        self.director.branch(at);
+        self.director.demand = demand;
         self.director.commanded.push(line);
         self.now = at;
         let number = self.director.begin(commands.into(), at);
@@ -244,8 +271,10 @@ impl World {
     /// to the same digest.
     pub fn journal(&self) -> Scenario {
         let mut journal = Scenario::clone(&self.scenario);
+        journal.script.retain(|line| !self.director.is_cut_off(line));
         // Commanded at a moment, they came before what the script has for it.
-        journal.script.splice(0..0, self.director.commanded.iter().cloned());
+        let behind = journal.script.iter().take_while(|line| line.is_given).count();
+        journal.script.splice(behind..behind, self.director.commanded.iter().cloned());
         journal.build = Some(super::scenario::BUILD.to_owned());
         journal.end = Some(super::scenario::End { at: self.now, steps: self.steps, digest: self.digest() });
         journal
@@ -261,7 +290,7 @@ impl World {
 
     /// After whatever may have moved the script.
     fn look_ahead(&mut self) {
-        self.director.look_ahead();
+        self.director.look_ahead(self.now);
         if self.is_heal_due && self.director.is_through() {
             self.is_heal_due = false;
             self.schedule.push(self.now, super::schedule::Occurrence::Heal);

@@ -138,7 +138,9 @@ impl Happenings {
     fn note_topic(&mut self, server: &Server, event: &Event) {
         let Event::TopicCreated { topic, .. } = *event else { return };
         let catalog = server.node.as_ref().and_then(|node| node.topics()).map(|topics| &topics.catalog);
-        if let Some(found) = catalog.and_then(|catalog| catalog.topic(topic)) {
+        // Each broker says so, in each of its lives.
+        let is_new = |_: &_| self.topics.iter().all(|(known, _)| *known != topic);
+        if let Some(found) = catalog.and_then(|catalog| catalog.topic(topic)).filter(is_new) {
             self.topics.push((topic, found.name.as_str().into()));
         }
     }
@@ -210,11 +212,10 @@ impl World {
         waiting[visitor as usize].push(Waiting { call: *call, question: question.api().name(), since: self.now });
     }
 
-    /// Another process stands in for the visitor: nobody waits for what that one asked.
-    pub(super) fn forget_waiting(&mut self, visitor: u32) {
-        if let Some(waiting) = self.happenings.waiting.get_mut(visitor as usize) {
-            waiting.clear();
-        }
+    /// Another process stands in for the visitor: what that one asked will not be answered.
+    pub(super) fn take_waiting(&mut self, visitor: u32) -> Vec<CallId> {
+        let waiting = self.happenings.waiting.get_mut(visitor as usize).map(std::mem::take);
+        waiting.into_iter().flatten().map(|waiting| waiting.call).collect()
     }
 
     pub(super) fn note_answered(&mut self, visitor: u32, answer: &ClientAnswer) {

@@ -29,14 +29,17 @@ use self::{
 };
 use super::{
     fault::Fault,
+    history::Key,
     mark,
     server::Server,
     swarm::{Row, Swarm},
+    visitor::topic_name,
 };
 use crate::{
+    broker::Topics,
     client::{ClientAnswer, ClientError},
     error::Fatal,
-    ids::{ConnectionId, PartitionIndex, TopicPartition},
+    ids::{ConnectionId, PartitionIndex, TopicId, TopicPartition},
     log::layout::{self, METADATA_TOPIC},
     sorted::SortedMap,
     time::Instant,
@@ -168,6 +171,11 @@ impl Invariants {
     /// A server writes a frame.
     pub(super) fn on_frame(&mut self, connection: ConnectionId, frame: Bytes) {
         self.exchanges.on_frame(connection, frame);
+    }
+
+    /// A script may do much at one moment, and comes to an end.
+    pub(super) fn on_directed(&mut self) {
+        self.ticks.1 = 0;
     }
 
     /// Looks at what a step has done.
@@ -335,6 +343,12 @@ impl Invariants {
         let code = if why.file == METADATA_TOPIC { "Q6" } else { "S1" };
         self.violated(now, code, format!("server {server} cannot go on with its log dir: {why}"));
     }
+}
+
+/// A partition of the history, as a broker knows it.
+fn id_of(topics: &Topics, key: Key) -> Option<TopicPartition> {
+    let topic = topics.find(&topic_name(key.topic), TopicId::ZERO).ok()?.id;
+    Some(TopicPartition { topic, partition: key.partition })
 }
 
 fn index_of(server: &Server) -> u32 {

@@ -16,12 +16,13 @@
 //!
 //! Verbs are in `scenario/command.rs`, `fault.rs`, `request.rs`, `send.rs`, `application.rs` and `expectation.rs`. Commands of one line are parted by `;`,
 //! a `#` begins a comment, words with blanks in them are quoted. A journal says `build` in front and `end` behind: the text of a
-//! world with everything that was commanded, which comes to the same digest when it is run again by the same build.
+//! world with everything that was commanded (`given at 5s kill 1`), which comes to the same digest when it is run again by the same build.
 //!
 //! Text of strangers comes in here: everything is bounded, and what is wrong is said in one line.
 
 pub mod application;
 pub mod command;
+pub(super) mod demand;
 pub mod expectation;
 mod fault;
 pub mod request;
@@ -33,6 +34,7 @@ use std::fmt;
 
 use self::{
     command::Command,
+    demand::{COMMANDS_MAX, Demand},
     words::{LINE_BYTES_MAX, Quoted, Words, Wrong, moment, shown},
 };
 use super::swarm::Swarm;
@@ -44,8 +46,6 @@ pub const VERSION: u32 = 1;
 pub const BUILD: &str = env!("CARGO_PKG_VERSION");
 /// Of a whole text, in bytes.
 pub const TEXT_BYTES_MAX: usize = 2 * 1024 * 1024;
-/// Commands of a script. All of them may be for one moment, and a machine that does so much at once is said to go round.
-const COMMANDS_MAX: usize = 8_000;
 
 /// What is wrong with a text, and where.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -80,6 +80,8 @@ pub struct Scenario {
 pub struct Line {
     /// When they begin, whatever else is under way. `None`: after the line before.
     pub at: Option<Instant>,
+    /// Somebody commanded it while the world went on. It does not happen once something else is commanded before it.
+    pub is_given: bool,
     pub commands: Vec<Command>,
 }
 
@@ -171,7 +173,7 @@ impl Scenario {
 
 impl Line {
     pub fn at(at: Instant, commands: Vec<Command>) -> Self {
-        Self { at: Some(at), commands }
+        Self { at: Some(at), is_given: false, commands }
     }
 }
 
@@ -187,7 +189,7 @@ struct Reader {
     swarm: Option<Swarm>,
     set: SortedSet<String>,
     script: Vec<Line>,
-    commands: usize,
+    demand: Demand,
     end: Option<End>,
 }
 
@@ -217,10 +219,7 @@ impl Reader {
         }
         let swarm = self.swarm();
         let line = script(parts, swarm)?;
-        self.commands += line.commands.len();
-        if self.commands > COMMANDS_MAX {
-            return Err(format!("a script has {COMMANDS_MAX} commands at most"));
-        }
+        self.demand = self.demand.with(&line)?;
         self.script.push(line);
         Ok(())
     }
@@ -311,12 +310,17 @@ fn parts(text: &str) -> Result<Vec<Words<'_>>, Wrong> {
 }
 
 fn script(parts: Vec<Words<'_>>, swarm: &Swarm) -> Result<Line, Wrong> {
-    let mut line = Line { at: None, commands: Vec::new() };
+    let mut line = Line { at: None, is_given: false, commands: Vec::new() };
     for (mut words, number) in parts.into_iter().zip(0..) {
-        if words.has("at") {
+        let is_given = words.has("given");
+        if is_given {
+            words.must_have("at")?;
+        }
+        if is_given || words.has("at") {
             if number > 0 {
                 return Err("`at` stands in front of its line".to_owned());
             }
+            line.is_given = is_given;
             line.at = Some(words.word("a time")?.moment()?);
         }
         let command = Command::parse(&mut words)?;
@@ -351,7 +355,7 @@ impl fmt::Display for Scenario {
 impl fmt::Display for Line {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if let Some(at) = self.at {
-            write!(f, "at {} ", moment(at))?;
+            write!(f, "{}at {} ", if self.is_given { "given " } else { "" }, moment(at))?;
         }
         for (command, number) in self.commands.iter().zip(0..) {
             if number > 0 {

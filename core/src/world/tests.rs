@@ -3,6 +3,7 @@
 mod applications;
 mod checkers;
 mod refused;
+mod scripts;
 
 use super::{World, scenario::Scenario, server::ServerState};
 use crate::{ids::BrokerId, replica::Partition, time::Instant};

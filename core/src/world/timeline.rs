@@ -99,7 +99,7 @@ impl Timeline {
         let promised = world.scenario().end;
         let is_others = world.scenario().build.as_ref().is_some_and(|build| build != BUILD);
         let beginning = Snapshot { weight: world.weight(), world: world.clone(), commands: 0 };
-        Self {
+        let mut timeline = Self {
             end: promised.map_or(world.now(), |end| end.at.max(world.now())),
             promised,
             notes: is_others.then_some(Note::OtherBuild).into_iter().collect(),
@@ -109,7 +109,9 @@ impl Timeline {
             spacing: SPACING,
             bytes_max,
             world,
-        }
+        };
+        timeline.compare_end(false);
+        timeline
     }
 
     /// Where it stands.
@@ -192,13 +194,15 @@ impl Timeline {
     pub fn command(&mut self, lines: &str) -> Result<(), ScenarioError> {
         let mut world = self.world.clone();
         world.command(lines)?;
-        self.commanded.truncate(self.commands as usize);
         let steps = self.world.steps();
-        self.snapshots.retain(|snapshot| snapshot.world.steps() <= steps);
-        if world.steps() > steps {
-            self.commanded.push(Commanded { at: self.world.now(), lines: lines.to_owned() });
-            self.commands += 1;
+        if world.steps() == steps {
+            // Blanks and comments.
+            return Ok(());
         }
+        self.commanded.truncate(self.commands as usize);
+        self.snapshots.retain(|snapshot| snapshot.world.steps() <= steps);
+        self.commanded.push(Commanded { at: self.world.now(), lines: lines.to_owned() });
+        self.commands += 1;
         self.world = world;
         self.end = self.world.now();
         // It is another story than the journal told.

@@ -50,7 +50,8 @@ pub(super) enum Waits {
     State {
         expectation: Expectation,
         state: State,
-        seen: Seen,
+        /// Of each broker.
+        seen: Vec<Seen>,
         until: Instant,
     },
     Reading(CallId, Box<Reading>),
@@ -97,8 +98,8 @@ impl Track {
         Self { number, commands, next: 0, times: 0, waits: Waits::Until(now), answer: None, since: now }
     }
 
-    pub fn is_over(&self) -> bool {
-        matches!(self.waits, Waits::Until(_)) && self.next as usize == self.commands.len()
+    pub fn is_over(&self, now: Instant) -> bool {
+        matches!(self.waits, Waits::Until(at) if at <= now) && self.next as usize == self.commands.len()
     }
 
     pub fn is_watching(&self) -> bool {

@@ -16,7 +16,7 @@ use crate::{
 };
 
 /// Up to where a broker's trace was looked through, and of which life.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Seen {
     life: u32,
     number: u64,
@@ -58,7 +58,7 @@ impl World {
         (within, since): (Duration, Instant),
     ) {
         let now = self.now;
-        let mut seen = self.servers.first().map_or_else(Seen::default, |server| Seen::since(server, since));
+        let mut seen: Vec<Seen> = self.servers.iter().map(|server| Seen::since(server, since)).collect();
         let waits = match self.holds(&state, &mut seen) {
             true => Waits::Until(now),
             false if within.is_zero() => {
@@ -84,7 +84,7 @@ impl World {
         self.look_ahead();
     }
 
-    fn holds(&self, state: &State, seen: &mut Seen) -> bool {
+    fn holds(&self, state: &State, seen: &mut [Seen]) -> bool {
         match state {
             State::LogStart(place, offset) => {
                 self.partition(place).map(|log| log.log().log_start_offset()) == Some(*offset)
@@ -95,14 +95,16 @@ impl World {
             State::HighWatermark(place, offset) => {
                 self.partition(place).map(Partition::high_watermark) == Some(*offset)
             }
-            State::Event(name) => self.servers.first().is_some_and(|server| seen.finds(server, name)),
+            State::Event(name) => self.servers.iter().zip(seen).any(|(server, seen)| seen.finds(server, name)),
             State::Serving(server) => self.servers.get(*server as usize).is_some_and(Server::is_serving),
             State::Down(server) => self.servers.get(*server as usize).is_some_and(|server| server.node.is_none()),
         }
     }
 
+    /// As its leader has it: of two that take themselves for it, the later.
     fn partition(&self, place: &Place) -> Option<&Partition> {
-        partition_of(self.servers.first()?, place)
+        let leaders = self.servers.iter().filter_map(|server| partition_of(server, place));
+        leaders.max_by_key(|leader| leader.leader_epoch())
     }
 
     /// What is there instead, in words.
@@ -110,7 +112,7 @@ impl World {
         let Expectation::Soon { state, .. } = expectation else { return "it is not so".to_owned() };
         match state {
             State::LogStart(place, _) | State::LogEnd(place, _) | State::HighWatermark(place, _) => {
-                let Some(partition) = self.partition(place) else { return "there is no such partition".to_owned() };
+                let Some(partition) = self.partition(place) else { return "nobody leads such a partition".to_owned() };
                 let log: &Log = partition.log();
                 let (start, end): (Offset, Offset) = (log.log_start_offset(), log.log_end_offset());
                 format!("its log is from {start} to {end}, the high watermark {}", partition.high_watermark())

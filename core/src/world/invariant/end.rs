@@ -1,15 +1,15 @@
 //! What must come about once everything is healed, and what is checked when all is over.
 
-use super::{Checked, Invariants, bounds, groups, in_sync, quorum, transactions};
+use super::{Checked, Invariants, bounds, groups, id_of, in_sync, quorum, transactions};
 use crate::{
-    ids::{TopicId, TopicPartition},
+    ids::TopicPartition,
     time::Instant,
     world::{
         Phase,
         history::{History, Key},
         server::Server,
         swarm::Swarm,
-        visitor::{Visitor, topic_name},
+        visitor::Visitor,
     },
 };
 
@@ -183,7 +183,5 @@ impl Invariants {
 
 /// By the first broker that knows of its topic.
 fn partition_of(servers: &[Server], key: Key) -> Option<TopicPartition> {
-    let mut all = servers.iter().filter_map(|server| server.node.as_ref()?.topics());
-    let topic = all.find_map(|topics| Some(topics.find(&topic_name(key.topic), TopicId::ZERO).ok()?.id))?;
-    Some(TopicPartition { topic, partition: key.partition })
+    servers.iter().find_map(|server| id_of(server.node.as_ref()?.topics()?, key))
 }

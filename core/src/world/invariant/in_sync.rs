@@ -97,8 +97,8 @@ pub(super) fn is_coordinator_lost(servers: &[Server]) -> bool {
     })
 }
 
-/// Whether `min.insync.replicas` was set while nobody was in sync. That clears who is eligible and who led last, and the partition
-/// waits for an unclean election though all replicas are back. Apache Kafka 4.4 was seen to do the same.
+/// Whether nobody is in sync, eligible or known to have led last, in a topic with its own `min.insync.replicas`. Setting that while
+/// nobody is in sync leaves it so, until an unclean election, in Apache Kafka 4.4 too. When it was set is not looked at.
 pub(super) fn has_forgotten_who_may_lead(servers: &[Server], id: TopicPartition) -> bool {
     let Some(image) = controller(servers) else { return false };
     let topic = image.topics().iter().find(|topic| topic.id() == id.topic);

@@ -12,7 +12,7 @@ use crate::{
         history::{History, Key, Transfer, TransferEnd},
         server::Server,
         swarm::Swarm,
-        visitor::{group_of, name_of, topic_name},
+        visitor::{group_of, name_of},
     },
 };
 
@@ -209,8 +209,7 @@ fn check_readers(history: &History, ends: &Ends) -> Checked {
 }
 
 fn led(topics: &Topics, key: Key) -> Option<TopicPartition> {
-    let topic = topics.find(&topic_name(key.topic), TopicId::ZERO).ok()?.id;
-    topics.partition(topic, key.partition).ok().map(|partition| partition.id())
+    super::id_of(topics, key).filter(|id| topics.partition(id.topic, id.partition).is_ok())
 }
 
 /// Of the values that are in a log, and those that neither retention nor compaction can have taken.

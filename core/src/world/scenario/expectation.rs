@@ -6,8 +6,8 @@
 //! expect offset 4                  the last Produce got this offset
 //! expect records k=v -=w           the last Fetch got these; `...` at the end: and perhaps more; `none`: none
 //! expect read orders 0: k=v        a partition from its start to its end
-//! expect log start|end|high watermark orders 0 is 4 within 2s     what the broker itself says of a partition
-//! expect event LogRecovered within 2s    since the command before
+//! expect log start|end|high watermark orders 0 is 4 within 2s     what its leader says of a partition
+//! expect event LogRecovered within 2s    at any broker, since the command before
 //! expect serving 1 within 5s       and `down`
 //! expect by 3.5s                   it is not later than that
 //! ```

@@ -285,9 +285,10 @@ fn some_number(words: &mut Words<'_>, bounds: (u32, u32), stream: u64) -> Result
 fn drawn(said: &str, (least, most): (u32, u32), stream: u64) -> Result<u32, Wrong> {
     let (from, to) = said.split_once("..").unwrap_or((said, said));
     let (from, to) = (Word(from).number(u64::from(most))? as u32, Word(to).number(u64::from(most))? as u32);
-    match from < least || to < from {
-        true => Err(format!("it is {least} at least, and {} ends before it begins", shown(said))),
-        false => Ok(from + Rng::new(stream).below(u64::from(to - from) + 1) as u32),
+    match to.checked_sub(from) {
+        _ if from < least => Err(format!("it is {least} at least")),
+        None => Err(format!("{} ends before it begins", shown(said))),
+        Some(more) => Ok(from + Rng::new(stream).below(u64::from(more) + 1) as u32),
     }
 }
 

@@ -144,6 +144,15 @@ fn what_is_too_much_is_refused() {
     assert_eq!(Scenario::parse(&many).unwrap_err().line as usize, COMMANDS_MAX / 4 + 2);
     let huge = format!("ottla 1\n{}", "# \n".repeat(TEXT_BYTES_MAX / 3));
     assert!(Scenario::parse(&huge).is_err());
+    let wrong = |script: &str| Scenario::parse(&format!("ottla 1\n{script}")).unwrap_err().why;
+    assert!(wrong("wait 999999999999999.000000000000000h").contains("is no time"));
+    let value = "v".repeat(8_000);
+    for how_much in ["records=100 times=100", "records=0 times=9000"] {
+        assert_eq!(wrong(&format!("start produce t k {value} {how_much}")), "a script produces 64 MiB at most");
+    }
+    assert!(
+        wrong(&format!("send t 0 producer=1 sequence=0 key={value} records=9")).starts_with("the keys of one batch")
+    );
     let deep = format!("ottla 1\n{}", "start ".repeat(1_000));
     assert_eq!(Scenario::parse(&deep).unwrap_err().why, "a command is started once");
 }
@@ -277,7 +286,11 @@ fn command() -> impl Strategy<Value = Command> {
 }
 
 fn scenario() -> impl Strategy<Value = Scenario> {
-    let line = (option::of(moment()), vec(command(), 1..4)).prop_map(|(at, commands)| Line { at, commands });
+    let line = (option::of(moment()), any::<bool>(), vec(command(), 1..4)).prop_map(|(at, is_given, commands)| Line {
+        at,
+        is_given: is_given && at.is_some(),
+        commands,
+    });
     let end = (moment(), any::<u64>(), any::<u64>()).prop_map(|(at, steps, digest)| End { at, steps, digest });
     let swarm = (option::of(any::<u64>()), select(&WORK[..]), select(&FAULTS[..]), 1_000..100_000_u32);
     (swarm, vec(line, 0..5), option::of(end), option::of("[0-9.]{1,5}")).prop_map(

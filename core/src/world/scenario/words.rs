@@ -193,7 +193,7 @@ impl<'a> Word<'a> {
         }
         let (whole, scale) = (whole.parse::<u128>().map_err(|_| wrong())?, 10_u128.pow(part.len() as u32));
         let part = part.parse::<u128>().map_err(|_| wrong())?;
-        let scaled = (whole * scale + part) * u128::from(unit);
+        let scaled = (whole * scale + part).checked_mul(u128::from(unit)).ok_or_else(wrong)?;
         let micros = u64::try_from(scaled / scale).map_err(|_| wrong())?;
         let duration = Duration::from_micros(micros);
         if scaled % scale == 0 && duration <= most { Ok(duration) } else { Err(wrong()) }

@@ -95,6 +95,26 @@ fn what_was_commanded_happens_again_and_cuts_off_what_was_recorded() {
     timeline.seek(seconds(7.0));
     let journal = timeline.journal().to_string();
     assert!(!journal.contains("cut") && journal.contains("kill") && journal.contains("reset"), "{journal}");
+    assert_eq!(replayed.world().digest(), timeline.world().digest());
+    assert_eq!(replayed.journal().to_string(), journal);
+}
+
+#[test]
+fn a_command_of_nothing_cuts_nothing_off() {
+    let mut timeline = timeline(9);
+    timeline.seek(seconds(3.0));
+    timeline.command("kill 1 for 300ms").unwrap();
+    timeline.seek(seconds(1.0));
+    timeline.command("# later").unwrap();
+    timeline.seek(seconds(4.0));
+    assert!(timeline.journal().to_string().contains("kill"));
+}
+
+#[test]
+fn a_journal_of_no_step_ends_as_it_says() {
+    let mut replayed = of(&timeline(2).journal().to_string());
+    replayed.seek(seconds(1.0));
+    assert_eq!(replayed.notes(), []);
 }
 
 #[test]

@@ -254,7 +254,9 @@ fn wish(head: &[u8], key: i16, version: i16) -> Option<Wish> {
         }
         _ => {
             at += if version < 15 { 4 } else { 0 };
-            Some(Wish::Fetch { patience: millis(number(head, at)?), bytes_min: number(head, at + 4)? })
+            // Nobody waits for more than he takes.
+            let bytes_min = number(head, at + 4)?.min(number(head, at + 8)?);
+            Some(Wish::Fetch { patience: millis(number(head, at)?), bytes_min })
         }
     }
 }

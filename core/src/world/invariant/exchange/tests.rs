@@ -11,6 +11,7 @@ fn fetch(correlation: i32, wait: i32) -> Vec<u8> {
     body.extend([0, 2, b'm', b'e', 0]);
     body.extend(wait.to_be_bytes());
     body.extend(1_i32.to_be_bytes());
+    body.extend(1_000_i32.to_be_bytes());
     [&(body.len() as u32).to_be_bytes()[..], &body].concat()
 }
 

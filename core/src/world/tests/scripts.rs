@@ -1,0 +1,69 @@
+//! Scripts that are odd, and still come to the end that they say.
+
+use super::told;
+use crate::{
+    time::Instant,
+    world::{Phase, World, scenario::Scenario},
+};
+
+fn world(text: &str) -> World {
+    World::new(Scenario::parse(&format!("ottla 1\n{text}\n")).unwrap_or_else(|why| panic!("{why}")))
+}
+
+fn ended(text: &str) -> World {
+    let mut world = world(text);
+    world.run_until(Instant::from_millis(600_000));
+    assert_eq!((world.violation(), world.phase()), (None, Phase::Over), "{}", told(&world));
+    world
+}
+
+#[test]
+fn a_wait_at_the_end_is_waited() {
+    for script in ["wait 30s", "wait until 30s", "start wait 30s", "at 10s wait 20s"] {
+        assert!(ended(script).now() >= Instant::from_millis(30_000), "{script}");
+    }
+}
+
+#[test]
+fn what_was_asked_through_a_process_that_ends_is_answered() {
+    ended("create topic t\nat 1s fetch t 0 wait=5s; expect error DISCONNECTED\nat 2s client visitor-1");
+}
+
+#[test]
+fn a_script_that_does_much_at_once_is_no_machine_that_goes_round() {
+    ended(&"start heal\n".repeat(5_100));
+}
+
+#[test]
+fn a_consumer_that_takes_no_bytes_is_answered_at_once() {
+    ended("create topic t\nsubscribe t group.id=g fetch.max.bytes=0\nwait 3500ms");
+}
+
+#[test]
+fn logs_and_events_are_looked_for_at_every_broker() {
+    let partitions = (0..3).map(|partition| {
+        format!("produce t k v partition={partition}; expect event BatchAppended; expect log end t {partition} is 1\n")
+    });
+    ended(&format!("brokers 3\nvoters 3\ncreate topic t replicas=1 partitions=3\n{}", partitions.collect::<String>()));
+}
+
+#[test]
+fn a_command_that_comes_when_healing_is_put_off_plays_again() {
+    let mut first = world("seed 3\nduration 3s\nfaults none\nmessages.per.minute 1000000");
+    first.run_until(Instant::from_millis(5_500));
+    first.command("reset visitor-1").expect("it is a command");
+    first.run();
+    let mut again = World::new(first.journal());
+    again.run();
+    assert_eq!((again.steps(), again.digest()), (first.steps(), first.digest()));
+}
+
+#[test]
+fn nothing_is_commanded_that_no_journal_could_say() {
+    let mut world = world("duration 1m\ncreate topic t");
+    let line = format!("produce t k {}\n", "v".repeat(100));
+    assert!(world.command(&line.repeat(80)).is_err());
+    assert_eq!(world.steps(), 0);
+    let much = format!("at 1h produce t k {} records=1000 times=8", "v".repeat(8_000));
+    assert!(self::world(&much).command(much.trim_start_matches("at 1h ")).is_err());
+}
