@@ -335,7 +335,7 @@ export const en = {
   'event.ResponseSent': 'Answer to request {request} sent, {bytes} bytes',
   'event.RequestRefused': 'Request {request} answered with {error}',
   'event.BatchAppended':
-    'Request {request} appended a batch to {topic}-{partition} at offset {offset}: records: {records}, {bytes} bytes',
+    'Request {request} appended a batch to {topic}-{partition} at offset {offset} (records: {records}, bytes: {bytes})',
   'event.DuplicateFound': 'Request {request} repeats what {topic}-{partition} has at offset {offset}',
   'event.BatchesRead': 'Request {request} read {bytes} bytes of {topic}-{partition} from offset {offset}',
   'event.BatchesReplicated':
@@ -358,7 +358,7 @@ export const en = {
     'Log of {topic}-{partition} recovered, offsets {start} to {end}: {bytes_scanned} bytes checked, {bytes_cut} cut off',
   'event.LogMended': 'Log of {topic}-{partition} mended: {why}',
   'event.LeaderEpochRaised': 'Leader epoch of {topic}-{partition} is {epoch} from offset {offset}',
-  'event.CommitIssued': 'Commit {io} to storage: {ops} writes, {bytes} bytes (synced: {sync})',
+  'event.CommitIssued': 'Commit {io} to storage (writes: {ops}, bytes: {bytes}, synced: {sync})',
   'event.CommitDone': 'Commit {io} stored',
   'event.CommitFailed': 'Commit {io} failed: {why}',
   'event.LoadIssued': 'Read {io} from storage: {bytes} bytes asked for',
