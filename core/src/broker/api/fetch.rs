@@ -30,6 +30,8 @@
 //! - Kafka may cut the last batch at the size limit; here batches are whole.
 //! - Sizes below 0 are 0, and an isolation level that does not exist is 0; there Kafka is at a loss (UNKNOWN_SERVER_ERROR).
 //! - It waits for the asked bytes in an older segment too; Kafka answers at once there.
+//! - The last stable offset is never below the start of the log; in Kafka it is, while a transaction is open whose first records
+//!   are deleted.
 //! - A topic of a session that was deleted is UNKNOWN_TOPIC_ID; Kafka has other errors for it, and tells each of its partitions.
 //! - Partitions are told in the order in which they were asked for; Kafka has those it does not know last.
 //! - Who names a topic by more than 249 bytes gets no session, and loses the one that it has.
