@@ -33,6 +33,9 @@ test.each(['(a+)+b', '(.*)*x', '(a|a)*b', '(a|aa)+b', `${'.*'.repeat(20)}x`, '(?
 test('one that is too much work is given up, and one that refers back is refused', () => {
   expect(() => wholly('(((a?){999}){999}){999}').test(LONGEST)).toThrow('takes too long');
   expect(() => wholly('(a)\\1')).toThrow('Back references');
+  const nested = (depth: number) => wholly(`${'('.repeat(depth)}a${')'.repeat(depth)}`).test('a');
+  expect(nested(999)).toBe(true);
+  expect(() => nested(2_000)).toThrow('characters at most');
 }, 60_000);
 
 test('a common one is not too much work for five thousand topics', () => {

@@ -10,6 +10,8 @@ import { illegalArgument } from './thrown.js';
 
 /** Some tenths of a second. `.*orders.*` takes a few hundred for a name. */
 const STEPS_MAX = 5_000_000;
+/** Reading one is not counted in steps, and matching goes as deep as its brackets. */
+const SOURCE_LENGTH_MAX = 2_000;
 
 type Places = ReadonlySet<number>;
 
@@ -37,8 +39,10 @@ export class Expression {
     private readonly of: 'whole' | 'any part',
     private readonly effort: Effort = { steps: 0 },
   ) {
+    if (source.length > SOURCE_LENGTH_MAX)
+      throw illegalArgument(`That is an invalid regex: it has ${SOURCE_LENGTH_MAX} characters at most here.`);
     try {
-      // The browser says what is an expression; reading one takes it no time.
+      // The browser says what is an expression.
       this.#shape = shapeOf(new RegExp(source, 'u').source);
     } catch (error) {
       const why = error instanceof Unmatchable ? ' Back references and flags are not supported here.' : '';
