@@ -21,7 +21,7 @@ const SECOND = 1_000_000;
 const OVER = 78 * SECOND;
 const TOPIC = 'AAAAAAAAAAAAAAAAAAAAAQ';
 const VERBS =
-  /^(at \S+ )?(kill|power off|restart|pause|set clock|cut|silence|reset|lag|fill disk|slow disk|fail storage|produce|create topic|expect|heal)\b/;
+  /^((given )?at \S+ )?(kill|power off|restart|pause|set clock|cut|silence|reset|lag|fill disk|slow disk|fail storage|produce|create topic|expect|heal)\b/;
 
 interface Script {
   at: number;
@@ -46,7 +46,7 @@ function parse(text: string) {
       return;
     }
     if (!VERBS.test(line)) throw refuse(`nobody knows how to \`${word.slice(0, 40)}\``);
-    const at = /^at ([\d.]+)s (.*)$/.exec(line);
+    const at = /^(?:given )?at ([\d.]+)s (.*)$/.exec(line);
     script.push(at ? { at: Math.round(Number(at[1]) * SECOND), line: at[2]! } : { at: 0, line });
   });
   return { settings, script };

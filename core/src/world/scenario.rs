@@ -321,7 +321,8 @@ fn script(parts: Vec<Words<'_>>, swarm: &Swarm) -> Result<Line, Wrong> {
                 return Err("`at` stands in front of its line".to_owned());
             }
             line.is_given = is_given;
-            line.at = Some(words.word("a time")?.moment()?);
+            let time = words.word("a time")?;
+            line.at = Some(if is_given { time.late_moment()? } else { time.moment()? });
         }
         let command = Command::parse(&mut words)?;
         command.check(swarm)?;

@@ -16,7 +16,7 @@ const NOTE_BYTES: u64 = 128;
 /// A journal has settings and an end beside its script.
 const SCRIPT_BYTES_MAX: usize = TEXT_BYTES_MAX - 8 * LINE_BYTES_MAX;
 
-/// Of a script and all that was commanded, as a journal writes them: so every journal can be opened.
+/// Of a script and all that was commanded, as a journal writes them: so `Scenario::parse` takes every journal.
 #[derive(Clone, Copy, Debug, Default)]
 pub(in crate::world) struct Demand {
     commands: usize,
