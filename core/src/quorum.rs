@@ -172,6 +172,8 @@ pub struct Quorum {
     log: LogFacts,
     /// Only rises (Q6, Q7). 0 while none is known.
     high_watermark: Offset,
+    /// The last epoch in which it fetched from the leader or, as the leader, committed; else the one that it began in.
+    led_in: LeaderEpoch,
     links: Links,
     /// Whom it asked last, as an observer that looks for the leader.
     asked: Option<BrokerId>,
@@ -204,6 +206,7 @@ impl Quorum {
             role: Role::begin(),
             log,
             high_watermark: 0,
+            led_in: state.epoch,
             links: Links::default(),
             asked: None,
             version: 0,

@@ -186,12 +186,16 @@ impl Quorum {
         }
     }
 
-    /// The time-out doubles with each further epoch that has left no record, up to the fetch time-out: where two writes take longer
+    /// Epochs that have come and gone since it last saw a leader at work.
+    pub(super) fn epochs_in_vain(&self) -> i32 {
+        (self.state.epoch - self.led_in - 1).max(0)
+    }
+
+    /// The time-out doubles with each epoch in vain, up to the fetch time-out: where two writes take longer
     /// than it, every vote would come too late for ever (decision 21).
     pub(super) fn draw_election_at(&self, scene: &mut Scene<'_>) -> Instant {
         let (least, most) = (self.options.election_timeout, self.options.fetch_timeout);
-        let in_vain = (self.state.epoch - self.log.last().epoch - 1).clamp(0, 16);
-        let timeout = (least * (1 << in_vain)).min(most).max(least);
+        let timeout = (least * (1 << self.epochs_in_vain().min(16))).min(most).max(least);
         scene.now + timeout + std::time::Duration::from_micros(scene.rng.below(timeout.as_micros() as u64))
     }
 }

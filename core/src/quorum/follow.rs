@@ -141,7 +141,7 @@ impl Quorum {
         let Role::Follower(follower) = &mut self.role else { return false };
         let is_leader = follower.leader == from;
         if is_leader {
-            follower.has_fetched = true;
+            (follower.has_fetched, self.led_in) = (true, self.state.epoch);
             follower.fetch_until = Some(scene.now + self.options.fetch_timeout);
         }
         is_leader

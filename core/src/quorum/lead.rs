@@ -128,7 +128,7 @@ impl Quorum {
         let has_majority = |end: &Offset| ends.iter().filter(|other| *other >= end).count() >= self.voters.majority();
         let Some(end) = ends.iter().copied().filter(has_majority).max() else { return };
         if end > leader.epoch_start && end > self.high_watermark {
-            self.high_watermark = end;
+            (self.high_watermark, self.led_in) = (end, self.state.epoch);
             scene.acts.push(Act::HighWatermark(end));
             self.release_fetches(scene);
         }

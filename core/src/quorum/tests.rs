@@ -50,7 +50,7 @@ fn who_led_before_a_crash_has_resigned() {
         _ => None,
     });
     assert_eq!(answers.collect::<Vec<_>>(), [Ok(Said::Vote { is_granted: false })]);
-    scene.now = quorum.role().deadline().unwrap();
+    scene.now = quorum.next_deadline().unwrap();
     quorum.on_tick(&mut scene);
     assert_eq!((quorum.role().name(), quorum.standing().epoch), ("unattached", 4));
 }
@@ -72,7 +72,7 @@ fn members_agree_when_nothing_goes_wrong() {
 fn disks_that_are_slower_than_an_election_get_a_leader() {
     for seed in 0..20 {
         let mut net = Net::new(seed, 3, 0, Faults::slow_disks());
-        net.run_for(15 * SECOND);
+        net.run_for(5 * SECOND);
         let leader = net.leader();
         assert!(leader.is_some() && net.committed() > 0, "seed {seed}");
         net.run_for(10 * SECOND);

@@ -45,7 +45,8 @@ impl Quorum {
 
     fn count(&mut self, scene: &mut Scene<'_>) {
         let (majority, blocking) = (self.voters.majority(), self.voters.minority_that_blocks());
-        let backoff_max = self.options.election_backoff_max;
+        // Who begin again within the time of one write split the vote again.
+        let (backoff_max, may_hurry) = (self.options.election_backoff_max, self.epochs_in_vain() == 0);
         let Some(ballot) = ballot_of(&mut self.role) else { return };
         let (is_won, is_lost, lost) = (ballot.granted.len() >= majority, ballot.refused.len() >= blocking, ballot.lost);
         let granting = ballot.granted.iter().copied().collect();
@@ -56,7 +57,7 @@ impl Quorum {
             }
             Role::Prospective(_) if is_lost => self.give_up(scene),
             Role::Candidate(_) if is_won => self.enter_leader(scene, granting),
-            Role::Candidate(ref mut ballot) if is_lost => {
+            Role::Candidate(ref mut ballot) if is_lost && may_hurry => {
                 // Rests before it tries again, longer each time.
                 ballot.election_at = ballot.election_at.min(scene.now + backoff(lost, backoff_max, scene));
             }

@@ -133,6 +133,19 @@ describe.each(BROWSERS)('in %s', (browserName, startBrowser) => {
     await tab.screenshot('disk-slow');
   });
 
+  test('disks that take longer than an election still get a controller', async () => {
+    const isAnother = await tab.look<boolean>(`${PRELUDE}
+      const controller = async () =>
+        (await first.standings()).find(({ state, quorum }) => state === 'serving' && quorum.isController)?.id;
+      while (!(await controller())) await rest(20);
+      for (const broker of [1, 2, 3]) await first.trouble(broker, { diskDelayMs: 120 });
+      const before = await controller();
+      await first.killBroker(before);
+      for (let looks = 0; looks < 600 && !(await controller()); looks++) await rest(100);
+      return ![undefined, before].includes(await controller());`);
+    expect(isAnother).toBe(true);
+  });
+
   test('one damaged database keeps nobody else from serving', async () => {
     const found = await tab.look<object>(`${PRELUDE}
       const options = { name: 'damaged', workers: 'each' };

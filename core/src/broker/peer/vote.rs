@@ -10,7 +10,7 @@
 //! - 1 directories, which voter is meant, the leader's address (KIP-853) · 2 pre-vote (KIP-996)
 //!
 //! Differs from Kafka
-//! - After elections that came to nothing the next ones get more time, up to the fetch time-out: slow disks get a leader, too.
+//! - After elections that came to nothing the next ones get more time: slow disks get a leader, too.
 //! - A leap to an epoch of 2²⁹ or more is INVALID_REQUEST, in every request of the quorum: elections need epochs that are left.
 
 use kafka_wire::{

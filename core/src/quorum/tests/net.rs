@@ -28,9 +28,16 @@ impl Faults {
         Self { loss: 0, twice: 0, late: 0, cut: 0, crash: 0, sync: (1, 2_000), options: QuorumOptions::default() }
     }
 
-    /// Each write takes longer than an election may.
+    /// As in a page, where each write takes longer than an election may.
     pub fn slow_disks() -> Self {
-        let options = QuorumOptions { election_timeout: Duration::from_millis(100), ..QuorumOptions::default() };
+        let (short, long) = (Duration::from_millis(100), Duration::from_secs(1));
+        let options = QuorumOptions {
+            election_timeout: short,
+            election_backoff_max: short,
+            fetch_timeout: long,
+            request_timeout: long,
+            ..QuorumOptions::default()
+        };
         Self { sync: (200_000, 50_000), options, ..Self::none() }
     }
 
