@@ -14,6 +14,7 @@ use super::{
     invariant::Loss,
     network::Peer,
     schedule::{Dialler, Occurrence},
+    visitor::last_readers::READ_PATIENCE,
     visitor::topic_name,
 };
 use crate::{
@@ -53,6 +54,13 @@ impl World {
             }
             Occurrence::Fault(fault) => self.befall(fault),
             Occurrence::Heal => self.heal(),
+            // A log of hundreds of small segments takes as many Fetches.
+            Occurrence::Deadline
+                if self.phase == Phase::Reading
+                    && self.visitors.iter().any(|visitor| visitor.is_reading_on(self.now)) =>
+            {
+                self.schedule.push(self.now + READ_PATIENCE, Occurrence::Deadline);
+            }
             Occurrence::Deadline => {
                 let swarm = &self.scenario.swarm;
                 if self.invariants.is_over(self.now, self.phase, swarm, &self.servers, &self.visitors) {

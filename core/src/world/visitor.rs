@@ -1,6 +1,6 @@
 //! A client and what it is up to: it produces values that are unique, reads, and some of them administer.
 
-mod last_readers;
+pub(super) mod last_readers;
 mod member;
 mod mover;
 pub mod reader;
@@ -279,7 +279,7 @@ impl Visitor {
                 (None, Some(self.ask_end(now, key, true)))
             }
             What::Read { key } => {
-                self.on_read(key, answer.result, history);
+                self.on_read(now, key, answer.result, history);
                 let next = self.read_on(now, key);
                 (next.is_none().then(|| self.read_through(key)).flatten(), next)
             }

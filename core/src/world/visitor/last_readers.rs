@@ -21,6 +21,8 @@ use crate::{
 
 /// Rest before a read that failed is tried again.
 const READ_AGAIN: Duration = Duration::from_millis(200);
+/// Between two Fetches that bring something.
+pub(in crate::world) const READ_PATIENCE: Duration = Duration::from_secs(5);
 const DAY_MS: i64 = 24 * 3_600_000;
 const OF_THE_RECORD: [ErrorCode; 4] =
     [ErrorCode::MessageTooLarge, ErrorCode::RecordListTooLarge, ErrorCode::InvalidRecord, ErrorCode::InvalidTimestamp];
@@ -31,6 +33,8 @@ pub(super) struct Reading {
     end: Option<Offset>,
     records: Runs<(Offset, u64)>,
     next: Offset,
+    /// When `next` rose last.
+    got_on_at: Option<Instant>,
 }
 
 impl Visitor {
@@ -122,7 +126,7 @@ impl Visitor {
         self.read_on(now, key)
     }
 
-    pub(super) fn on_read(&mut self, key: Key, result: Result<Reply, ClientError>, history: &History) {
+    pub(super) fn on_read(&mut self, now: Instant, key: Key, result: Result<Reply, ClientError>, history: &History) {
         let Some(reading) = self.unread.get_mut(&key) else { return };
         if result.is_err() && history.is_forgotten(key) {
             // It is damaged, and says so until the call's time is over. There is nothing more to be read.
@@ -130,7 +134,10 @@ impl Visitor {
         }
         if let Ok(Reply::Fetch(fetched)) = result {
             reading.records.extend(records_of(&fetched, reading.next));
-            reading.next = fetched.next_offset(reading.next);
+            let next = fetched.next_offset(reading.next);
+            if next > reading.next {
+                (reading.next, reading.got_on_at) = (next, Some(now));
+            }
             // What came late may have taken something before it along, where a log is compacted.
             reading.end = reading.end.max(Some(fetched.high_watermark));
         }
@@ -142,6 +149,11 @@ impl Visitor {
         // Retention may have let go of what lies between records that were read and where the log begins by now.
         let records = reading.records.iter().copied().filter(|(offset, _)| *offset >= start).collect();
         Some(Operation::Read { key, start, records })
+    }
+
+    /// Whether it has got further lately. That ends, since nobody writes any more.
+    pub(in crate::world) fn is_reading_on(&self, now: Instant) -> bool {
+        self.unread.values().any(|reading| reading.got_on_at.is_some_and(|at| now.since(at) < READ_PATIENCE))
     }
 
     pub(in crate::world) fn has_read_all(&self) -> bool {
