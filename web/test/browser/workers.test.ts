@@ -251,7 +251,12 @@ describe.each(BROWSERS)('in %s', (browserName, startBrowser) => {
         await rest(1_000);
         globalThis.isOver = true;
         await Promise.all([load.stop(), ...writers]);
-        for (const partition of [0, 1, 2]) await book.send(first, partition, 1);
+        // It has failed once, and nobody could say why.
+        const tell = async ({ code }) => {
+          const known = [await first.standings('t'), (await first.metadata(1)).slice(-30)];
+          throw new Error(code + JSON.stringify(known, (_, value) => typeof value === 'bigint' ? Number(value) : value));
+        };
+        for (const partition of [0, 1, 2]) await book.send(first, partition, 1).catch(tell);
         await load.inSync(3);
         return {
           hasStorageFailed: [...troubles, ...Object.keys(load.refused)].includes('KAFKA_STORAGE_ERROR'),
