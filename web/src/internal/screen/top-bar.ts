@@ -74,7 +74,9 @@ export class TopBar extends Part {
   #skip = () => {
     const root = this.getRootNode() as ShadowRoot;
     root
-      .querySelector<HTMLElement>('#screen-title, #discard-title, #lessons-title, #lesson-title, #transport-title, #open-title')
+      .querySelector<HTMLElement>(
+        '#screen-title, #discard-title, #lessons-title, #lesson-title, #transport-title, #open-title',
+      )
       ?.focus();
   };
 
