@@ -67,6 +67,17 @@ public class Transact {
         }
     }
 
+    /** What is committed, once no transaction is open: a commit is answered before its partitions are told. */
+    static List<String> readEnded(String topic, int partitions) throws Exception {
+        List<TopicPartition> all = new ArrayList<>();
+        for (int partition = 0; partition < partitions; partition++) all.add(new TopicPartition(topic, partition));
+        try (KafkaConsumer<String, String> stable = consumer("read_committed", null);
+             KafkaConsumer<String, String> any = consumer("read_uncommitted", null)) {
+            for (int tries = 0; tries < 300 && !stable.endOffsets(all).equals(any.endOffsets(all)); tries++) Thread.sleep(100);
+        }
+        return read(topic, partitions, "read_committed");
+    }
+
     static void commitAndAbort() throws Exception {
         try (KafkaProducer<String, String> producer = producer("keeper")) {
             producer.initTransactions();
@@ -82,14 +93,14 @@ public class Transact {
                     producer.commitTransaction();
                 }
             }
-            System.out.println("committed " + read("kept", 3, "read_committed"));
+            System.out.println("committed " + readEnded("kept", 3));
             System.out.println("all " + read("kept", 3, "read_uncommitted").size());
             producer.beginTransaction();
             producer.send(new ProducerRecord<>("kept", 0, null, "open")).get();
             System.out.println("while open " + read("kept", 3, "read_committed").size()
                 + " " + read("kept", 3, "read_uncommitted").size());
             producer.abortTransaction();
-            System.out.println("after abort " + read("kept", 3, "read_committed").size());
+            System.out.println("after abort " + readEnded("kept", 3).size());
         }
     }
 
@@ -139,7 +150,7 @@ public class Transact {
                 }
             }
         }
-        List<String> out = read("out", 2, "read_committed");
+        List<String> out = readEnded("out", 2);
         System.out.println("out " + out.size() + " " + new HashSet<>(out).size());
         long sum = admin.listConsumerGroupOffsets("workers").partitionsToOffsetAndMetadata().get().values().stream()
             .mapToLong(OffsetAndMetadata::offset).sum();
@@ -158,7 +169,7 @@ public class Transact {
             next.beginTransaction();
             next.send(new ProducerRecord<>("kept", 0, null, "next"));
             next.commitTransaction();
-            List<String> seen = read("kept", 3, "read_committed");
+            List<String> seen = readEnded("kept", 3);
             System.out.println("seen " + seen.contains("zombie") + " " + seen.contains("late") + " " + seen.contains("next"));
         }
     }
