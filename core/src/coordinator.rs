@@ -12,10 +12,10 @@ mod consumers;
 mod deadlines;
 pub mod group;
 mod load;
+mod migration;
 pub mod offsets;
 mod recorded;
 mod shard;
-mod subscription;
 #[cfg(test)]
 mod tests;
 mod told;
@@ -31,7 +31,7 @@ pub use self::{
     group::classic::Classic,
     load::Loader,
     recorded::{Offsets, Recorded},
-    shard::{DecisionOf, LogRecord, RecordOf, Shard},
+    shard::{DecisionOf, LogRecord, RecordOf, Shard, TopicView},
     told::{Joined, Outbox, Refusal, Synced, Told},
 };
 use crate::{
@@ -40,7 +40,7 @@ use crate::{
     error::ErrorCode,
     ids::*,
     record::internal::{OffsetsRecord, TransactionMarker},
-    sorted::SortedMap,
+    sorted::{SortedMap, SortedSet},
     time::{Instant, Now, sooner},
 };
 
@@ -57,6 +57,8 @@ const GROUPS_MAX: usize = 10_000;
 pub enum Due {
     Nobody,
     Asked(RequestId),
+    /// A classic member of a consumer group, for this answer.
+    Told(RequestId, Told),
     Classic(GroupId, Stored),
 }
 
@@ -126,21 +128,29 @@ impl Coordinator {
             decider,
         };
         let recorded = coordinator.recorded();
-        let written = recorded.classics().iter().map(|(id, value)| (Arc::clone(id), Classic::load(now, value)));
-        let mut classics: SortedMap<GroupId, Classic> = written.collect();
-        let named = recorded.offsets().keys().chain(recorded.pending_groups());
-        for id in named.filter(|id| !recorded.consumers().contains_key(*id)) {
-            classics.entry(Arc::clone(id)).or_insert_with(|| Classic::new(now));
-        }
-        let consumers = recorded.consumers().iter();
-        let sessions = consumers.map(|(id, group)| {
-            (Arc::clone(id), Sessions::load(now.monotonic, options.consumer_session_timeout, group))
-        });
-        let sessions: SortedMap<GroupId, Sessions> = sessions.collect();
-        let ids: Vec<GroupId> = classics.keys().chain(sessions.keys()).cloned().collect();
-        (coordinator.classics, coordinator.sessions) = (classics, sessions);
-        ids.iter().for_each(|id| coordinator.reschedule(id));
+        let groups = recorded.classics().keys().chain(recorded.consumers().keys());
+        let ids: SortedSet<GroupId> =
+            groups.chain(recorded.offsets().keys()).chain(recorded.pending_groups()).cloned().collect();
+        ids.iter().for_each(|id| coordinator.load_group(now, id));
         coordinator
+    }
+
+    /// As the log has it. One that has no record of its own is an empty classic one.
+    fn load_group(&mut self, now: Now, id: &GroupId) {
+        if let Some(mut group) = self.classics.remove(id) {
+            group.unload(&mut self.out);
+        }
+        if let Some(group) = self.recorded().consumers().get(id).cloned() {
+            let sessions = self.sessions_of(id);
+            sessions.keep_to(now.monotonic, &group);
+            sessions.topics_version = 0;
+        } else {
+            let written = self.recorded().classics().get(id);
+            let group = written.map_or_else(|| Classic::new(now), |value| Classic::load(now, value));
+            self.classics.insert(Arc::clone(id), group);
+            self.sessions.remove(id);
+        }
+        self.reschedule(id);
     }
 
     /// Everything that was decided, committed or not.
@@ -171,6 +181,9 @@ impl Coordinator {
         match due {
             Due::Nobody => {}
             Due::Asked(request) => self.out.told.push((request, Told::Stored(result))),
+            Due::Told(request, told) => {
+                self.out.told.push((request, result.map_or_else(|error| told.refused(error), |()| told.clone())));
+            }
             Due::Classic(id, then) => self.with_classic(&id, |group, options, out| {
                 group.on_stored(now, options, (then, result), out);
             }),
@@ -215,8 +228,19 @@ impl Shard for Coordinator {
     }
 
     fn asked_by(decision: &Decision) -> (Option<RequestId>, Option<(ProducerId, ProducerEpoch)>) {
-        let request = if let Due::Asked(request) = decision.reply { Some(request) } else { None };
+        let request = match decision.reply {
+            Due::Asked(request) | Due::Told(request, _) => Some(request),
+            Due::Nobody | Due::Classic(..) => None,
+        };
         (request, decision.records.first().and_then(OffsetsRecord::producer))
+    }
+
+    fn is_indivisible(decision: &Decision) -> bool {
+        migration::changes_kind(&decision.records)
+    }
+
+    fn has_room_to_decide(&self) -> bool {
+        self.decider.has_room()
     }
 
     fn take_decisions(&mut self) -> Vec<Decision> {
@@ -242,6 +266,7 @@ impl Shard for Coordinator {
     }
 
     fn on_refused(&mut self, now: Now, decision: Decision, error: ErrorCode) {
+        self.take_back(now, &decision.records);
         self.settle(now, decision.reply, Err(error));
     }
 
@@ -257,6 +282,7 @@ impl Shard for Coordinator {
                 Due::Asked(request) => {
                     self.out.told.push((request, Told::Stored(Err(ErrorCode::NotCoordinator))));
                 }
+                Due::Told(request, told) => self.out.told.push((request, told.refused(ErrorCode::NotCoordinator))),
                 // Its members wait for it, and are told with them.
                 Due::Classic(..) | Due::Nobody => {}
             }
@@ -271,10 +297,10 @@ impl Shard for Coordinator {
         sooner(self.deadlines.first(), Some(self.retention_at))
     }
 
-    fn on_tick(&mut self, now: Now) {
+    fn on_tick(&mut self, now: Now, topics: &dyn TopicView) {
         for id in self.deadlines.due(now.monotonic) {
             self.with_classic(&id, |group, options, out| group.on_tick(now, options, out));
-            self.expire_sessions(now, &id);
+            self.expire_sessions(now, topics, &id);
         }
         if self.retention_at <= now.monotonic {
             self.retention_at = now.monotonic + self.options.retention_check;

@@ -88,10 +88,32 @@ mod tests {
     use super::*;
     use crate::{
         broker::tests::TestBroker,
+        config::topic::OFFSETS_TOPIC,
         controller::Image,
+        coordinator::group::consumer::Beating,
         decider::Decided,
+        ids::{RequestId, TopicPartition},
         record::internal::metadata::{FeatureLevelRecord, MetadataRecord},
     };
+
+    #[test]
+    fn a_coordinator_whose_log_commits_nothing_stops_deciding() {
+        // P3
+        let (mut broker, mut groups) = (TestBroker::new(), Groups::default());
+        let id =
+            TopicPartition { topic: broker.with_topic(OFFSETS_TOPIC, 1, &[("flush.messages", "1")]), partition: 0 };
+        broker.turn(|topics, turn| groups.on_touched(turn, topics, id));
+        let mut beat = |rack: u64| {
+            broker.turn(|topics, turn| {
+                let beating = Beating { member: "m".into(), rack: Some(rack.to_string().into()), ..Beating::default() };
+                let coordinator = groups.coordinator(topics, "g")?;
+                coordinator.beat(turn.now, topics, (RequestId(rack), &"g".into()), &beating).unwrap();
+                Ok(groups.carry_out(turn, topics))
+            })
+        };
+        let refused = (0..20_000).find_map(|rack| Some((rack, beat(rack).err()?)));
+        assert_eq!(refused, Some((10_000, ErrorCode::CoordinatorNotAvailable)));
+    }
 
     #[test]
     fn a_cluster_may_do_without_the_consumer_protocol() {

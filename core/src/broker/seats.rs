@@ -18,7 +18,7 @@ use super::{
     },
 };
 use crate::{
-    coordinator::{DecisionOf, Loader, LogRecord, RecordOf, Shard, partition_of},
+    coordinator::{DecisionOf, Loader, LogRecord, RecordOf, Shard, TopicView, partition_of},
     error::ErrorCode,
     ids::*,
     log::Origin,
@@ -84,14 +84,18 @@ impl<S: Shard> Seats<S> {
     /// The coordinator of what has this name.
     ///
     /// # Errors
-    /// `NotCoordinator` where another broker is it, or none; `CoordinatorLoadInProgress`.
+    /// `NotCoordinator` where another broker is it, or none; `CoordinatorLoadInProgress`; `CoordinatorNotAvailable` while
+    /// it has decided too much that is not committed.
     pub(super) fn coordinator(&mut self, topics: &Topics, name: &str) -> Result<&mut S, ErrorCode> {
         let topic = topics.catalog.topic_named(S::TOPIC).ok_or(ErrorCode::NotCoordinator)?;
-        self.coordinator_of(TopicPartition { topic: topic.id, partition: partition_of(name, topic.partitions) })
+        let id = TopicPartition { topic: topic.id, partition: partition_of(name, topic.partitions) };
+        Some(self.coordinator_of(id)?)
+            .filter(|found| found.has_room_to_decide())
+            .ok_or(ErrorCode::CoordinatorNotAvailable)
     }
 
     /// # Errors
-    /// As `coordinator`.
+    /// `NotCoordinator`; `CoordinatorLoadInProgress`.
     pub(super) fn coordinator_of(&mut self, id: TopicPartition) -> Result<&mut S, ErrorCode> {
         match self.seats.get_mut(&id).map(|seat| &mut seat.state) {
             Some(SeatState::Active(coordinator)) => Ok(coordinator),
@@ -200,7 +204,7 @@ impl<S: Shard> Seats<S> {
         let now = turn.now.monotonic;
         for (id, seat) in self.seats.iter_mut() {
             match &mut seat.state {
-                SeatState::Active(coordinator) => coordinator.on_tick(turn.now),
+                SeatState::Active(coordinator) => coordinator.on_tick(turn.now, topics),
                 SeatState::Loading(loader) if loader.next_deadline().is_some_and(|at| at <= now) => topics.touch(*id),
                 SeatState::Loading(_) => {}
             }
@@ -267,6 +271,24 @@ impl<S: Shard> Seats<S> {
     }
 }
 
+impl TopicView for Topics {
+    fn version(&self) -> u64 {
+        self.catalog.version().wrapping_add(self.catalog.image_end() as u64)
+    }
+
+    fn topic(&self, name: &str) -> Option<(TopicId, i32)> {
+        self.catalog.topic_named(name).map(|topic| (topic.id, topic.partitions))
+    }
+
+    fn name(&self, topic: TopicId) -> Option<&str> {
+        self.catalog.topic(topic).map(|topic| &*topic.name)
+    }
+
+    fn names(&self) -> Vec<&str> {
+        self.catalog.topics().map(|topic| &*topic.name).collect()
+    }
+}
+
 /// Appends the decision's records, in as many batches as they need. Gives the offset after them.
 fn append<S: Shard>(
     turn: &mut Turn<'_>,
@@ -286,6 +308,9 @@ fn append<S: Shard>(
     // What the log would refuse is found before anything is appended.
     let bytes_max = partition.config().message_bytes_max.min(partition.config().segment_bytes);
     let batches = batches::<RecordOf<S>>(turn, &decision.records, bytes_max as usize, stamp)?;
+    if batches.len() > 1 && S::is_indivisible(decision) {
+        return Err(ErrorCode::MessageTooLarge);
+    }
     let request = request.unwrap_or_else(|| turn.next_request());
     for batch in batches {
         let appended = partition

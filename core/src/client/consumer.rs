@@ -280,7 +280,7 @@ impl Consumer {
             }
             (Errand::GroupTopics, Reply::Metadata(told)) => return self.on_group_topics(now, told),
             (_, Reply::JoinGroup(joined)) => self.on_joined(now, joined),
-            (_, Reply::SyncGroup(assignment)) => self.on_synced(assignment),
+            (_, Reply::SyncGroup(assignment)) => self.on_synced(&assignment),
             (Errand::Leave, _) => self.on_left(),
             (_, Reply::Coordinator(broker)) => self.membership.coordinator = Some(broker),
             (_, Reply::ConsumerGroupHeartbeat(told)) => self.on_told(now, told),

@@ -3,11 +3,13 @@
 use std::sync::Arc;
 
 use super::{
-    Coordinator, Decision, Due, GroupId, MemberId, Refusal,
+    Coordinator, Decision, Due, GroupId, MemberId, Refusal, TopicView,
     group::{
         assign::ASSIGNORS,
         classic::Leaving,
-        consumer::{AWAY, Beaten, Beating, ConsumerGroup, LEAVING, Sessions, TopicView, heartbeat, leave, remove},
+        consumer::{
+            AWAY, Beaten, Beating, ConsumerGroup, LEAVING, Sessions, check_leaving, go_away, heartbeat, upgrade,
+        },
     },
     offsets::{CommittedOffset, Committing},
 };
@@ -26,7 +28,7 @@ impl Coordinator {
     /// ConsumerGroupHeartbeat. The request is told `Stored` where what it says must be committed first.
     ///
     /// # Errors
-    /// Of `heartbeat` and `leave`; `GroupIdNotFound`, `GroupMaxSizeReached`, `UnsupportedAssignor`.
+    /// Of `heartbeat`, `check_leaving` and `upgrade`; `GroupIdNotFound`, `GroupMaxSizeReached`, `UnsupportedAssignor`.
     pub fn beat(
         &mut self,
         now: Now,
@@ -36,46 +38,74 @@ impl Coordinator {
     ) -> Result<Beaten, Refusal> {
         self.check_kind(id, beating.epoch)?;
         if matches!(beating.epoch, LEAVING | AWAY) {
-            return self.leave_consumers((request, id), beating);
+            return self.leave_consumers(now, topics, (request, id), beating);
         }
         check_assignor(beating)?;
-        let none = ConsumerGroup::default();
-        let group = self.recorded().consumers().get(id).unwrap_or(&none);
-        let is_known = group.members.contains_key(&beating.member);
-        if !is_known && beating.epoch == 0 && group.members.len() >= MEMBERS_MAX.min(self.options.members_max as usize)
-        {
+        let upgraded = self.classics.get(id).map(|classic| upgrade((id, classic), topics)).transpose()?;
+        let (made, mut records) = upgraded.unwrap_or_default();
+        let group = self.recorded().consumers().get(id).unwrap_or(&made);
+        let is_known = group.members.contains_key(&beating.member)
+            || beating.instance.as_ref().is_some_and(|instance| group.instance(instance).is_some());
+        if !is_known && beating.epoch == 0 && !self.has_room_in(group) {
             let why =
                 format!("The consumer group has reached its maximum capacity of {} members.", group.members.len());
             return Err(Refusal::new(ErrorCode::GroupMaxSizeReached, why));
         }
-        let version = topics.version();
-        let has_news = self.sessions.get(id).is_none_or(|sessions| sessions.topics_version != version);
-        let (decided, beaten) = heartbeat((id, group), beating, topics, has_news)?;
+        let (decided, beaten) = heartbeat((id, group), beating, topics, self.has_news(id, topics))?;
         // Who sees the group in the records that are about to be appended has it as its members are told.
-        let mut after = group.clone();
-        decided.iter().for_each(|record| after.apply(record));
-        let timeout = self.options.consumer_session_timeout;
-        let sessions = self.sessions.entry(Arc::clone(id)).or_insert_with(|| Sessions::new(timeout));
-        sessions.topics_version = version;
-        if let Some(member) = after.members.get(&beating.member) {
-            sessions.see(now.monotonic, &beating.member, member);
+        let after = group.after(&decided);
+        if let Some(mut classic) = self.classics.remove(id) {
+            classic.reject_all(ErrorCode::RebalanceInProgress, &mut self.out);
         }
-        sessions.keep_to(&after);
-        let mut records = Vec::new();
-        if self.classics.remove(id).is_some() {
-            records.push(OffsetsRecord::GroupMetadata { group: Arc::clone(id), value: None });
-        }
+        self.see_member(now, topics, (id, &after), &beating.member);
         records.extend(decided);
-        self.reschedule(id);
         self.decide_for(request, records);
         Ok(beaten)
     }
 
-    /// An empty group of the classic protocol makes room for one of the consumer protocol.
+    pub(super) fn has_room_in(&self, group: &ConsumerGroup) -> bool {
+        group.members.len() < MEMBERS_MAX.min(self.options.members_max as usize)
+    }
+
+    /// Whether the topics may have changed since the group last looked at them.
+    pub(super) fn has_news(&self, id: &GroupId, topics: &dyn TopicView) -> bool {
+        self.sessions.get(id).is_none_or(|sessions| sessions.topics_version != topics.version())
+    }
+
+    /// A member has taken its step, and `group` is what came of it.
+    pub(super) fn see_member(
+        &mut self,
+        now: Now,
+        topics: &dyn TopicView,
+        (id, group): (&GroupId, &ConsumerGroup),
+        member: &MemberId,
+    ) {
+        let sessions = self.sessions_of(id);
+        sessions.topics_version = topics.version();
+        if let Some(found) = group.members.get(member) {
+            sessions.see(now.monotonic, member, found);
+        }
+        sessions.keep_to(now.monotonic, group);
+        self.reschedule(id);
+    }
+
+    /// It is a consumer group from here on.
+    pub(super) fn sessions_of(&mut self, id: &GroupId) -> &mut Sessions {
+        let timeout = self.options.consumer_session_timeout;
+        self.sessions.entry(Arc::clone(id)).or_insert_with(|| Sessions::new(timeout))
+    }
+
+    /// Nothing where it is no consumer group.
+    pub(super) fn with_sessions(&mut self, id: &GroupId, act: impl FnOnce(&mut Sessions)) {
+        self.sessions.get_mut(id).map(act);
+        self.reschedule(id);
+    }
+
+    /// A group of the classic protocol becomes one of the consumer protocol only for somebody who joins.
     fn check_kind(&self, id: &GroupId, epoch: i32) -> Result<(), Refusal> {
         let not_found = |why: String| Err(Refusal::new(ErrorCode::GroupIdNotFound, why));
         match self.classics.get(id) {
-            Some(group) if !group.is_empty() || epoch != 0 => not_found(format!("Group {id} is not a consumer group.")),
+            Some(_) if epoch != 0 => not_found(format!("Group {id} is not a consumer group.")),
             None if !self.sessions.contains_key(id) && epoch != 0 => not_found(format!("Group {id} not found.")),
             None if !self.sessions.contains_key(id) && !self.has_room() => {
                 let why = "This coordinator has as many groups as it can keep.";
@@ -85,23 +115,32 @@ impl Coordinator {
         }
     }
 
-    fn leave_consumers(&mut self, (request, id): (RequestId, &GroupId), beating: &Beating) -> Result<Beaten, Refusal> {
+    fn leave_consumers(
+        &mut self,
+        now: Now,
+        topics: &dyn TopicView,
+        (request, id): (RequestId, &GroupId),
+        Beating { member, instance, epoch, .. }: &Beating,
+    ) -> Result<Beaten, Refusal> {
         let none = ConsumerGroup::default();
         let group = self.recorded().consumers().get(id).unwrap_or(&none);
-        let records = leave((id, group), (&beating.member, beating.instance.as_deref()), beating.epoch)?;
-        match self.sessions.get_mut(id) {
-            Some(sessions) if beating.epoch == AWAY => sessions.excuse(&beating.member),
-            Some(sessions) => sessions.forget(&beating.member),
-            None => {}
-        }
-        self.reschedule(id);
+        let found = check_leaving((id, group), (member, instance.as_deref()))?;
+        let records = if *epoch == AWAY {
+            let records = go_away((id, group), (member, found));
+            self.with_sessions(id, |sessions| sessions.excuse(member));
+            records
+        } else {
+            self.remove_members(now, topics, id, std::slice::from_ref(member))
+        };
         self.decide_for(request, records);
-        Ok(Beaten { member: Arc::clone(&beating.member), epoch: beating.epoch, assignment: None })
+        Ok(Beaten { member: Arc::clone(member), epoch: *epoch, assignment: None })
     }
 
-    /// LeaveGroup, by which an operator sends members of this protocol away too. The request is told `Stored` where any went.
+    /// LeaveGroup, by which classic members go and an operator sends any away. The request is told `Stored` where any went.
     pub(super) fn dismiss(
         &mut self,
+        now: Now,
+        topics: &dyn TopicView,
         (request, id): (RequestId, &GroupId),
         leaving: &[Leaving],
     ) -> Option<Vec<Result<(), ErrorCode>>> {
@@ -112,10 +151,7 @@ impl Coordinator {
         let gone: SortedSet<MemberId> = found.iter().flatten().cloned().collect();
         let gone: Vec<MemberId> = gone.iter().cloned().collect();
         if !gone.is_empty() {
-            let records = remove((id, group), &gone);
-            let sessions = self.sessions.get_mut(id)?;
-            gone.iter().for_each(|member| sessions.forget(member));
-            self.reschedule(id);
+            let records = self.remove_members(now, topics, id, &gone);
             self.decide_for(request, records);
         }
         Some(found.into_iter().map(|member| member.map(|_| ())).collect())
@@ -129,23 +165,23 @@ impl Coordinator {
     }
 
     /// Members that are silent, or keep what they are to give up, are no more.
-    pub(super) fn expire_sessions(&mut self, now: Now, id: &GroupId) {
+    pub(super) fn expire_sessions(&mut self, now: Now, topics: &dyn TopicView, id: &GroupId) {
         let Some(sessions) = self.sessions.get_mut(id) else { return };
         let late: Vec<MemberId> = sessions.take_late(now.monotonic);
-        if let Some(group) = self.recorded().consumers().get(id).filter(|_| !late.is_empty()) {
-            let records = remove((id, group), &late);
+        if !late.is_empty() {
+            let records = self.remove_members(now, topics, id, &late);
             self.decisions.push(Decision::new(records, Due::Nobody));
         }
         self.reschedule(id);
     }
 
-    /// Whether the group has members of the consumer protocol.
+    /// Whether the group is one of the consumer protocol, and has members.
     pub(super) fn is_consumed(&self, id: &GroupId) -> bool {
         self.recorded().consumers().get(id).is_some_and(|group| !group.members.is_empty())
     }
 
     /// Makes room for a group of the classic protocol.
-    pub(super) fn forget_empty_consumers(&mut self, id: &GroupId) {
+    pub(super) fn forget_consumers(&mut self, id: &GroupId) {
         if let Some(group) = self.recorded().consumers().get(id) {
             let records = group.tombstones(id);
             self.decisions.push(Decision::new(records, Due::Nobody));
@@ -153,7 +189,7 @@ impl Coordinator {
         }
     }
 
-    /// Whether a member of the consumer protocol may commit these (G5, G6): in its epoch, or in one since which it has had them
+    /// Whether a member of a consumer group may commit these (G5, G6): in its epoch, or in one since which it has had them
     /// all. Its epoch may rise while the commit is on its way.
     ///
     /// # Errors
@@ -167,16 +203,18 @@ impl Coordinator {
         let found = self.recorded().consumers().get(id).and_then(|group| group.members.get(member));
         let partition = |of: &CommittedOffset| TopicPartition { topic: of.topic_id, partition: of.partition };
         match found {
-            Some(_) if !is_new && producer.is_none() => Err(ErrorCode::UnsupportedVersion),
+            Some(found) if !is_new && producer.is_none() && found.classic().is_none() => {
+                Err(ErrorCode::UnsupportedVersion)
+            }
             Some(found) if offsets.iter().all(|offset| found.has_had_since(generation, partition(offset))) => Ok(()),
             _ => self.check_epoch(id, member, generation),
         }
     }
 
-    /// Whether a member of the consumer protocol is in this epoch.
+    /// Whether a member of a consumer group is in this epoch.
     ///
     /// # Errors
-    /// `UnknownMemberId`; `StaleMemberEpoch`.
+    /// `UnknownMemberId`; `StaleMemberEpoch`, which a classic member knows as `IllegalGeneration`.
     pub fn check_epoch(&self, id: &GroupId, member: &str, epoch: i32) -> Result<(), ErrorCode> {
         let Some(group) = self.recorded().consumers().get(id) else { return Err(ErrorCode::UnknownMemberId) };
         if epoch < 0 && group.members.is_empty() {
@@ -184,8 +222,9 @@ impl Coordinator {
         }
         match group.members.get(member) {
             None => Err(ErrorCode::UnknownMemberId),
-            Some(found) if found.epoch != epoch => Err(ErrorCode::StaleMemberEpoch),
-            Some(_) => Ok(()),
+            Some(found) if found.epoch == epoch => Ok(()),
+            Some(found) if found.classic().is_some() => Err(ErrorCode::IllegalGeneration),
+            Some(_) => Err(ErrorCode::StaleMemberEpoch),
         }
     }
 }

@@ -6,8 +6,11 @@ pub mod consumer;
 
 use std::sync::Arc;
 
-use self::classic::{CONSUMERS, Classic, Joining, Leaving, Syncing};
-use super::{Coordinator, Decision, Due, GroupId, Joined, MemberId, Told};
+use self::{
+    classic::{CONSUMERS, Classic, Joining, Leaving, Syncing},
+    consumer::Claim,
+};
+use super::{Coordinator, Decision, Due, GroupId, Joined, MemberId, Told, TopicView};
 use crate::{
     error::ErrorCode,
     ids::RequestId,
@@ -29,12 +32,11 @@ pub struct Listed {
 
 impl Coordinator {
     /// JoinGroup. The answer is in `take_told`, now or when all others have joined.
-    pub fn join(&mut self, now: Now, rng: &mut Rng, id: &GroupId, joining: Joining) {
+    pub fn join(&mut self, (now, rng): (Now, &mut Rng), topics: &dyn TopicView, id: &GroupId, joining: Joining) {
         let range = self.options.session_timeout_min..=self.options.session_timeout_max;
-        let member = joining.member.clone();
-        let refused = match self.classics.contains_key(id) {
+        let (member, is_consumed) = (joining.member.clone(), self.is_consumed(id));
+        let refused = match is_consumed || self.classics.contains_key(id) {
             _ if !range.contains(&joining.session_timeout) => Some(ErrorCode::InvalidSessionTimeout),
-            _ if self.is_consumed(id) => Some(ErrorCode::InconsistentGroupProtocol),
             true => None,
             false if member.is_some() => Some(ErrorCode::UnknownMemberId),
             false if !self.has_room() => Some(ErrorCode::GroupMaxSizeReached),
@@ -49,37 +51,36 @@ impl Coordinator {
         }
         let prefix = joining.instance.as_ref().unwrap_or(&joining.client_id);
         let new_id = if member.is_none() { new_member_id(rng, prefix) } else { MemberId::default() };
-        self.with_classic(id, |group, options, out| group.join(now, options, (joining, new_id), out));
+        match is_consumed {
+            true => self.join_consumers(now, topics, id, (joining, new_id)),
+            false => self.with_classic(id, |group, options, out| group.join(now, options, (joining, new_id), out)),
+        }
     }
 
     /// Written down at once, so that the group is there for whoever coordinates it next.
-    fn create_classic(&mut self, now: Now, id: &GroupId) {
-        self.forget_empty_consumers(id);
+    pub(super) fn create_classic(&mut self, now: Now, id: &GroupId) {
+        self.forget_consumers(id);
         self.classics.insert(Arc::clone(id), Classic::new(now));
         self.with_classic(id, |group, _, out| group.write_down(out));
     }
 
     /// SyncGroup. The answer is in `take_told`, now or when the leader's assignment is committed.
-    pub fn sync(&mut self, now: Now, id: &GroupId, syncing: Syncing) {
-        if !self.classics.contains_key(id) {
-            return self.out.told.push((syncing.request, Told::Synced(Err(ErrorCode::UnknownMemberId))));
+    pub fn sync(&mut self, now: Now, topics: &dyn TopicView, id: &GroupId, syncing: Syncing) {
+        if self.classics.contains_key(id) {
+            self.with_classic(id, |group, _, out| group.sync(now, syncing, out));
+        } else if let Err(error) = self.sync_consumers(now, topics, id, &syncing) {
+            self.out.told.push((syncing.request, Told::Synced(Err(error))));
         }
-        self.with_classic(id, |group, _, out| group.sync(now, syncing, out));
     }
 
     /// Heartbeat.
     ///
     /// # Errors
     /// `UnknownMemberId`, `FencedInstanceId`, `IllegalGeneration`; `RebalanceInProgress`: it is to join again.
-    pub fn heartbeat(
-        &mut self,
-        now: Now,
-        id: &GroupId,
-        (member, instance): (&str, Option<&str>),
-        generation: i32,
-    ) -> Result<(), ErrorCode> {
-        let seen = |group: &mut Classic| group.heartbeat(now, member, instance, generation);
-        self.with_classic(id, |group, _, _| Some(seen(group))).unwrap_or(Err(ErrorCode::UnknownMemberId))
+    pub fn heartbeat(&mut self, now: Now, id: &GroupId, claim: Claim<'_>) -> Result<(), ErrorCode> {
+        let (member, instance, generation) = claim;
+        self.with_classic(id, |group, _, _| Some(group.heartbeat(now, member, instance, generation)))
+            .unwrap_or_else(|| self.heartbeat_consumers(now, id, claim))
     }
 
     /// LeaveGroup: what became of each.
@@ -89,11 +90,12 @@ impl Coordinator {
     pub fn leave(
         &mut self,
         now: Now,
+        topics: &dyn TopicView,
         (request, id): (RequestId, &GroupId),
         leaving: &[Leaving],
     ) -> Result<Vec<Result<(), ErrorCode>>, ErrorCode> {
         self.with_classic(id, |group, options, out| Some(group.leave(now, options, leaving, out)))
-            .or_else(|| self.dismiss((request, id), leaving))
+            .or_else(|| self.dismiss(now, topics, (request, id), leaving))
             .ok_or(ErrorCode::UnknownMemberId)
     }
 
@@ -124,13 +126,30 @@ impl Coordinator {
             state: group.phase_name(),
             kind: "classic",
         });
-        let consumers = self.committed().consumers().iter().map(|(id, group)| Listed {
+        // One that has just become a classic one is still in what is committed.
+        let consumers = self.committed().consumers().iter().filter(|(id, _)| !self.classics.contains_key(*id));
+        let consumers = consumers.map(|(id, group)| Listed {
             id: Arc::clone(id),
             protocol_type: CONSUMERS.into(),
             state: group.state_name(),
             kind: "consumer",
         });
         classics.chain(consumers)
+    }
+
+    /// Of what all members have said in JoinGroup, but for one member of one group.
+    pub fn protocol_bytes(&self, but: (&str, &str)) -> usize {
+        let mut bytes = 0;
+        for (group, classic) in &self.classics {
+            let others = classic.members().iter().filter(|(member, _)| (&**group, &***member) != but);
+            bytes += others.map(|(_, member)| member.protocol_bytes()).sum::<usize>();
+        }
+        for (group, consumers) in self.recorded().consumers() {
+            let others = consumers.members.iter().filter(|(member, _)| (&**group, &***member) != but);
+            let said = others.filter_map(|(_, member)| member.classic()).flat_map(|it| &it.supported_protocols);
+            bytes += said.map(|protocol| protocol.name.len() + protocol.metadata.len()).sum::<usize>();
+        }
+        bytes
     }
 
     /// The group is no more, whatever it was.

@@ -28,6 +28,17 @@ pub trait LogRecord: Clone + Debug {
     }
 }
 
+/// The topics there are, as the coordinator's broker knows them.
+pub trait TopicView {
+    /// Another number: something may have changed.
+    fn version(&self) -> u64;
+    /// The topic's id, and how many partitions it has.
+    fn topic(&self, name: &str) -> Option<(TopicId, i32)>;
+    fn name(&self, topic: TopicId) -> Option<&str>;
+    /// Of all there are.
+    fn names(&self) -> Vec<&str>;
+}
+
 /// The records of a shard's log.
 pub type RecordOf<S> = <<S as Shard>::State as Decided>::Record;
 pub type DecisionOf<S> = Decision<RecordOf<S>, <S as Shard>::Due>;
@@ -42,6 +53,9 @@ pub trait Shard: Clone + Debug {
 
     /// All of the log is in `decider`: decides from here on, in the epoch in which the partition is led.
     fn open(now: Now, config: &BrokerConfig, epoch: LeaderEpoch, decider: Decider<Self::State, Self::Due>) -> Self;
+
+    /// Whether more may wait for its commit (P3).
+    fn has_room_to_decide(&self) -> bool;
 
     /// Records that are to be appended now, each with its `on_appended` or `on_refused`.
     fn take_decisions(&mut self) -> Vec<DecisionOf<Self>>;
@@ -69,10 +83,15 @@ pub trait Shard: Clone + Debug {
     /// Who asked for it, and in whose transaction it is written.
     fn asked_by(decision: &DecisionOf<Self>) -> (Option<RequestId>, Option<(ProducerId, ProducerEpoch)>);
 
+    /// Whether it is to be refused rather than appended in several batches, of which a log may lose the last.
+    fn is_indivisible(_: &DecisionOf<Self>) -> bool {
+        false
+    }
+
     /// Somebody else decides from here on, or nobody. Gives the answers to all that waited.
     fn unload(self) -> Vec<(RequestId, Told)>;
 
     fn next_deadline(&self) -> Option<Instant>;
 
-    fn on_tick(&mut self, now: Now);
+    fn on_tick(&mut self, now: Now, topics: &dyn TopicView);
 }

@@ -1,9 +1,11 @@
 //! A coordinator over a log that is a list of records.
 
+mod migration;
+
 use super::{
     group::{
         classic::{Joining, Syncing},
-        consumer::{AWAY, Beating, TopicView},
+        consumer::{AWAY, Beating},
     },
     offsets::{CommittedOffset, Committing},
     *,
@@ -131,8 +133,8 @@ impl Stage {
             must_know_id: false,
             may_skip_assignment: true,
         };
-        self.coordinator.join(at(0), &mut self.rng, &"g".into(), joining);
-        self.coordinator.on_tick(at(0));
+        self.coordinator.join((at(0), &mut self.rng), &OneTopic, &"g".into(), joining);
+        self.coordinator.on_tick(at(0), &OneTopic);
         let told = self.settle(0);
         let [(_, Told::Joined(joined))] = &told[..] else { panic!("{told:?}") };
         let syncing = Syncing {
@@ -144,7 +146,7 @@ impl Stage {
             protocol: None,
             assignments: SortedMap::new(),
         };
-        self.coordinator.sync(at(0), &"g".into(), syncing);
+        self.coordinator.sync(at(0), &OneTopic, &"g".into(), syncing);
         assert_eq!(self.settle(0).len(), 1);
         Arc::clone(&joined.member)
     }
@@ -204,7 +206,7 @@ fn what_is_committed_after_an_offset_of_a_transaction_stands() {
     stage.commit_in(Some((7, 0)), ("", -1), 9).unwrap();
     stage.settle(0);
     stage.coordinator.expire_offsets(at(2 * WEEK));
-    stage.coordinator.on_tick(at(2 * WEEK));
+    stage.coordinator.on_tick(at(2 * WEEK), &OneTopic);
     stage.settle(2 * WEEK);
     stage.end_transaction(7, true);
     assert_eq!(stage.offset(), Some(9));
@@ -234,7 +236,7 @@ fn an_offset_that_an_open_transaction_commits_anew_does_not_expire() {
 }
 
 /// One topic of two partitions.
-struct OneTopic;
+pub(super) struct OneTopic;
 
 impl TopicView for OneTopic {
     fn version(&self) -> u64 {
@@ -243,6 +245,10 @@ impl TopicView for OneTopic {
 
     fn topic(&self, _: &str) -> Option<(TopicId, i32)> {
         Some((TopicId([1; 16]), 2))
+    }
+
+    fn name(&self, _: TopicId) -> Option<&str> {
+        Some("t")
     }
 
     fn names(&self) -> Vec<&str> {
@@ -267,7 +273,7 @@ fn a_static_member_that_is_away_has_its_session_whatever_it_was_to_give_up() {
         stage.settle(0);
     }
     let mut members_at = |seconds| {
-        stage.coordinator.on_tick(at(seconds));
+        stage.coordinator.on_tick(at(seconds), &OneTopic);
         stage.settle(seconds);
         stage.coordinator.committed().consumers()["g"].members.len()
     };
@@ -301,13 +307,13 @@ fn offsets_outlive_their_group_by_the_retention() {
     stage.commit(1, (&member, 1), 5).unwrap();
     stage.settle(1);
     for seconds in (5..WEEK + 100).step_by(100_000) {
-        assert_eq!(stage.coordinator.heartbeat(at(seconds), &"g".into(), (&member, None), 1), Ok(()));
+        assert_eq!(stage.coordinator.heartbeat(at(seconds), &"g".into(), (&member, None, 1)), Ok(()));
     }
     stage.coordinator.expire_offsets(at(WEEK + 100));
     stage.settle(WEEK + 100);
     assert_eq!(stage.offset(), Some(5), "the group reads the topic");
     // The member is gone.
-    stage.coordinator.on_tick(at(2 * WEEK));
+    stage.coordinator.on_tick(at(2 * WEEK), &OneTopic);
     stage.settle(2 * WEEK);
     let mut next = Stage::load(&stage.log, 3 * WEEK - 1);
     next.coordinator.expire_offsets(at(3 * WEEK - 1));

@@ -28,6 +28,17 @@ pub enum Told {
     Stored(Result<(), ErrorCode>),
 }
 
+impl Told {
+    /// What is told in its place where that is not committed.
+    pub fn refused(&self, error: ErrorCode) -> Self {
+        match self {
+            Self::Joined(joined) => Self::Joined(Joined::refused(Arc::clone(&joined.member), error)),
+            Self::Synced(_) => Self::Synced(Err(error)),
+            Self::Stored(_) => Self::Stored(Err(error)),
+        }
+    }
+}
+
 /// A generation, as a member that joined is told of it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Joined {

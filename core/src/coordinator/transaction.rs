@@ -30,7 +30,7 @@ pub use self::{
     partitions::Adding,
     record::{Status, Transaction, TransactionRecord, Transactions},
 };
-use super::{DecisionOf, Shard, Told};
+use super::{DecisionOf, Shard, Told, TopicView};
 use crate::{
     config::{BrokerConfig, topic::TRANSACTIONS_TOPIC},
     decider::{self, Decider},
@@ -168,6 +168,10 @@ impl Shard for TransactionCoordinator {
         }
     }
 
+    fn has_room_to_decide(&self) -> bool {
+        self.decider.has_room()
+    }
+
     fn take_decisions(&mut self) -> Vec<Decision> {
         std::mem::take(&mut self.decisions)
     }
@@ -216,7 +220,7 @@ impl Shard for TransactionCoordinator {
         sooner(Some(self.timeout_check_at), Some(self.expiration_check_at))
     }
 
-    fn on_tick(&mut self, now: Now) {
+    fn on_tick(&mut self, now: Now, _: &dyn TopicView) {
         if self.timeout_check_at <= now.monotonic {
             self.timeout_check_at = now.monotonic + self.options.timeout_check;
             self.abort_late(now);

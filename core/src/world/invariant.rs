@@ -203,6 +203,7 @@ impl Invariants {
                 self.expect(now, result);
                 let result = self.groups.look(index, server);
                 self.expect(now, result);
+                groups::marks(broker).for_each(|name| self.mark(name));
                 let result = self.transactions.look(index, server);
                 self.expect(now, result);
             }

@@ -46,6 +46,8 @@ pub const MARKS: &[&str] = &[
     "emptied",
     "disk replaced",
     "group read to its end",
+    "a group has members of both protocols",
+    "a group is a classic one again",
     "damage keeps a log dir closed",
     "a coordinator cannot read its log",
     "a coordinator waits for an unclean election",

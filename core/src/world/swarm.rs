@@ -59,6 +59,8 @@ pub struct Swarm {
     pub visitors: u32,
     /// The first so many of them are members of a group too.
     pub members: u32,
+    /// So many of the members begin with the protocol that the others have not, and change it with each of their processes.
+    pub migrants: u32,
     /// The last so many do nothing but transfers, each a transaction.
     pub movers: u32,
     /// How long faults go on.
@@ -177,6 +179,7 @@ impl Swarm {
             cluster: ClusterTimes::default(),
             visitors: 1,
             members: 0,
+            migrants: 0,
             movers: 0,
             duration: Duration::ZERO,
             row: Row::Append,
@@ -231,6 +234,7 @@ impl Swarm {
             // Where everybody waits long for each answer, more of them make as many requests.
             visitors: 2 + rng.below(3) as u32 + if slow { 3 } else { 0 },
             members: 0,
+            migrants: 0,
             movers: 0,
             duration: Duration::from_secs(60),
             row,

@@ -29,7 +29,8 @@ use crate::{
     turn::Turn,
 };
 
-/// By the consumer protocol (`memberType`).
+/// By which protocol a member takes part (`memberType`).
+const CLASSIC: i8 = 0;
 const CONSUMER: i8 = 1;
 const MEMBER_TYPE_FROM: i16 = 1;
 
@@ -100,7 +101,7 @@ fn described(topics: &Topics, ask: Ask, group: &ConsumerGroup) -> DescribedGroup
         told.assignment = assignment(topics, &member.given_in.keys().copied().collect());
         told.target_assignment = assignment(topics, group.targets.get(id).unwrap_or(&none));
         if ask.version >= MEMBER_TYPE_FROM {
-            told.member_type = CONSUMER;
+            told.member_type = if member.classic().is_some() { CLASSIC } else { CONSUMER };
         }
         told
     };

@@ -3,6 +3,8 @@
 //! Behaviour
 //! - A member of the consumer protocol (KIP-848) joins with epoch 0, says that it is there and what it has, and is told what it
 //!   is to have; it leaves with epoch -1, a static one with -2 to come back.
+//! - A classic group of consumers becomes a consumer group when the first such member joins, and a classic one again when the last
+//!   goes. Its other members read on (`group.consumer.migration.policy` is always `bidirectional`).
 //! - Where the cluster's `group.version` is 0 it is UNSUPPORTED_VERSION.
 //! - What changes is committed before the member is told, five seconds at most.
 //!
@@ -12,7 +14,13 @@
 //! Differs from Kafka
 //! - Which topics a regular expression stands for is looked up with each change of the topics, and not written down; a few
 //!   expressions that RE2 knows are INVALID_REGULAR_EXPRESSION (`core/src/pattern.rs`).
-//! - A classic group that has members is not turned into a consumer group, nor the other way round: it is GROUP_ID_NOT_FOUND.
+//! - A group that has become a classic one again is described with what its members have until they have joined again; Kafka tells
+//!   what they were to have.
+//! - A classic group whose members have said more than 1 MiB stays one: it is GROUP_ID_NOT_FOUND. A group that does not fit in one
+//!   batch as a classic one stays a consumer group, and looks at its topics only when somebody joins; in Kafka its last member of
+//!   the consumer protocol cannot leave.
+//! - What a cooperative member may still read when its group becomes a consumer group is given to nobody else before it has joined
+//!   without; Kafka gives it at once.
 //! - A member that is giving up partitions is told of more to give up only once it has, and in its next epoch; Kafka keeps the
 //!   epoch, and tells at once of topics that the member has left.
 //! - A static member may join again under its own member id, as when an answer was lost; Kafka says UNRELEASED_INSTANCE_ID.
@@ -35,7 +43,7 @@ use crate::{
     },
     coordinator::{
         Refusal,
-        group::consumer::{AWAY, Beaten, Beating, LEAVING, TopicView, by_topic},
+        group::consumer::{AWAY, Beaten, Beating, LEAVING, by_topic},
     },
     error::ErrorCode,
     ids::*,
@@ -44,20 +52,6 @@ use crate::{
 
 /// The first version in which every member has chosen its id.
 const OWN_ID_FROM: i16 = 1;
-
-impl TopicView for Topics {
-    fn version(&self) -> u64 {
-        self.catalog.version().wrapping_add(self.catalog.image_end() as u64)
-    }
-
-    fn topic(&self, name: &str) -> Option<(TopicId, i32)> {
-        self.catalog.topic_named(name).map(|topic| (topic.id, topic.partitions))
-    }
-
-    fn names(&self) -> Vec<&str> {
-        self.catalog.topics().map(|topic| &*topic.name).collect()
-    }
-}
 
 impl Groups {
     pub(in crate::broker) fn on_consumer_group_heartbeat(

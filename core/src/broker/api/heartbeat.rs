@@ -33,9 +33,9 @@ impl Groups {
             true => Err(ErrorCode::InvalidGroupId),
             false => self.coordinator(topics, &request.group_id),
         };
-        let member = (&*request.member_id, request.group_instance_id.as_deref());
+        let member = (&*request.member_id, request.group_instance_id.as_deref(), request.generation_id);
         let group = Arc::from(&*request.group_id);
-        let seen = found.and_then(|found| found.heartbeat(turn.now, &group, member, request.generation_id));
+        let seen = found.and_then(|found| found.heartbeat(turn.now, &group, member));
         let mut response = HeartbeatResponse::default();
         if let Err(error) = seen
             && error != ErrorCode::CoordinatorLoadInProgress

@@ -5,6 +5,8 @@
 //!   first members of an empty group wait `group.initial.rebalance.delay.ms` for others.
 //! - The leader is told all members with their metadata, to assign; others are told who leads.
 //! - A static member that comes back takes the place of who had its instance id, and who had it is fenced (KIP-345).
+//! - In a group that has members of the consumer protocol it waits for nobody, and nobody leads: the coordinator assigns, and
+//!   the member's generation is its own epoch (KIP-848).
 //!
 //! Versions
 //! - 1 rebalance timeout · 4 the id is told first (KIP-394) · 5 static members · 6 flexible · 7 protocol type · 8 reason
@@ -16,6 +18,8 @@
 //! - A member that asks again on another connection has its first request answered with REBALANCE_IN_PROGRESS; Kafka never
 //!   answers that.
 //! - Who joins as a static member with an id that it was told as a dynamic one is refused; there Kafka is at a loss.
+//! - A static member that takes the place of the last member of the consumer protocol has all others join again; in Kafka they
+//!   need not.
 //! - A member names 32 protocols at most; beyond them it is INVALID_REQUEST.
 //! - A member with more than 4 KiB of metadata is GROUP_MAX_SIZE_REACHED where this broker's members would have more than 64 MiB
 //!   together.
@@ -90,7 +94,7 @@ impl Groups {
             must_know_id: ask.version >= KNOWN_ID_FROM,
             may_skip_assignment: ask.version >= SKIPPING_FROM,
         };
-        coordinator.join(turn.now, turn.rng, &Arc::from(&*request.group_id), joining);
+        coordinator.join((turn.now, turn.rng), topics, &Arc::from(&*request.group_id), joining);
         self.told_or_parked(turn, topics, ask, &request.group_id)
     }
 
@@ -102,9 +106,9 @@ impl Groups {
         if own <= METADATA_BYTES_FREE {
             return Ok(());
         }
-        let groups = self.coordinators().flat_map(|(_, coordinator)| coordinator.classics().values());
-        let others = groups.flat_map(|group| group.members()).filter(|(id, _)| ***id != *request.member_id);
-        let kept = others.flat_map(|(_, member)| &member.protocols).map(|(name, metadata)| name.len() + metadata.len());
+        let kept = self
+            .coordinators()
+            .map(|(_, coordinator)| coordinator.protocol_bytes((&request.group_id, &request.member_id)));
         if own + kept.sum::<usize>() > METADATA_BYTES_MAX { Err(ErrorCode::GroupMaxSizeReached) } else { Ok(()) }
     }
 }

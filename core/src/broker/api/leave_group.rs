@@ -51,7 +51,7 @@ impl Groups {
         let leaving: Vec<Leaving> = leaving.collect();
         let group = Arc::from(&*request.group_id);
         let left = match found {
-            Ok(found) => found.leave(turn.now, (ask.request, &group), &leaving).or_else(|error| match error {
+            Ok(found) => found.leave(turn.now, topics, (ask.request, &group), &leaving).or_else(|error| match error {
                 ErrorCode::UnknownMemberId => Ok(vec![Err(error); leaving.len()]),
                 error => Err(error),
             }),

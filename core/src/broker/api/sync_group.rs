@@ -3,6 +3,7 @@
 //! Behaviour
 //! - The group's leader says what every member is to read; each is told its part once that is committed, whenever it asked.
 //! - Who has not asked within the longest rebalance timeout of the group is no member any more.
+//! - In a group that has members of the consumer protocol it is told what the coordinator gave it when it joined (KIP-848).
 //!
 //! Versions
 //! - 3 static members · 4 flexible · 5 protocol type and name, which must be the group's
@@ -10,6 +11,8 @@
 //! Differs from Kafka
 //! - A member that asks again on another connection has its first request answered with REBALANCE_IN_PROGRESS; Kafka never
 //!   answers that.
+//! - A member whose group has become a consumer group since it joined is to join again, whichever protocol was chosen then; Kafka
+//!   says INCONSISTENT_GROUP_PROTOCOL unless that was the member's first.
 
 use std::sync::Arc;
 
@@ -62,7 +65,7 @@ impl Groups {
                 .map(|given| (text(&given.member_id), Bytes::copy_from_slice(&given.assignment)))
                 .collect(),
         };
-        coordinator.sync(turn.now, &text(&request.group_id), syncing);
+        coordinator.sync(turn.now, topics, &text(&request.group_id), syncing);
         self.told_or_parked(turn, topics, ask, &request.group_id)
     }
 }

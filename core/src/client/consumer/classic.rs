@@ -194,7 +194,7 @@ impl Consumer {
             (joined.generation, now + self.options.config.heartbeat_interval);
         // Who cannot be understood gets nothing.
         let members = joined.members.into_iter();
-        let members = members.filter_map(|member| Subscriber::read(member.id, member.instance, member.metadata));
+        let members = members.filter_map(|member| Subscriber::read(member.id, member.instance, &member.metadata));
         let members: Vec<Subscriber> = members.collect();
         self.classic.phase = match members.is_empty() || joined.is_assigned {
             true => Phase::Syncing(Some(Syncing { protocol: assignor.name(), assignments: Vec::new() })),
@@ -223,7 +223,7 @@ impl Consumer {
         true
     }
 
-    pub(super) fn on_synced(&mut self, assignment: bytes::Bytes) {
+    pub(super) fn on_synced(&mut self, assignment: &[u8]) {
         let (Phase::Syncing(None), Some(assignor)) = (&self.classic.phase, self.classic.assignor) else { return };
         let Some(partitions) = read_assignment(assignment) else {
             return self.refuse(ClientError::BadAnswer(Api::SyncGroup));

@@ -230,7 +230,8 @@ impl Classic {
         self.reject_all(ErrorCode::NotCoordinator, out);
     }
 
-    fn reject_all(&mut self, error: ErrorCode, out: &mut Outbox) {
+    /// Whoever waits is told so.
+    pub fn reject_all(&mut self, error: ErrorCode, out: &mut Outbox) {
         for (id, member) in self.members.iter_mut() {
             if let Some(request) = member.joining.take() {
                 out.told.push((request, Told::Joined(Joined::refused(Arc::clone(id), error))));

@@ -8,6 +8,8 @@
 //! Each member moves to the target on its own, heartbeat by heartbeat. A partition is given only once nobody else has it
 //! (G1). All of it is records; only when members were last heard of is not.
 
+mod classic_member;
+mod convert;
 mod draft;
 mod heartbeat;
 mod leave;
@@ -19,13 +21,16 @@ mod tests;
 use std::sync::Arc;
 
 use self::draft::Draft;
-pub(in crate::coordinator) use self::{
-    heartbeat::heartbeat,
-    leave::{leave, remove},
-};
 pub use self::{
-    heartbeat::{Beaten, Beating, TopicView},
+    classic_member::Claim,
+    heartbeat::{Beaten, Beating},
     sessions::Sessions,
+};
+pub(in crate::coordinator) use self::{
+    classic_member::join,
+    convert::upgrade,
+    heartbeat::heartbeat,
+    leave::{check_leaving, go_away, remove},
 };
 use crate::{
     coordinator::{GroupId, MemberId},
@@ -103,13 +108,24 @@ impl ConsumerGroup {
                 Some(value) => _ = self.targets.insert(Arc::clone(member), assigned(&value.topic_partitions)),
                 None => _ = self.targets.remove(member),
             },
-            OffsetsRecord::ConsumerGroupCurrentMemberAssignment { member, value, .. } => {
+            // Compaction leaves it before the member's metadata where that was written again.
+            OffsetsRecord::ConsumerGroupCurrentMemberAssignment { member, value: Some(value), .. } => {
+                self.members.entry(Arc::clone(member)).or_default().stand(value);
+            }
+            OffsetsRecord::ConsumerGroupCurrentMemberAssignment { member, value: None, .. } => {
                 if let Some(member) = self.members.get_mut(member) {
-                    member.stand(value.as_ref());
+                    member.stand(&ConsumerGroupCurrentMemberAssignmentValue::default());
                 }
             }
             _ => {}
         }
+    }
+
+    /// As it is once these are appended.
+    pub fn after(&self, records: &[OffsetsRecord]) -> Self {
+        let mut after = self.clone();
+        records.iter().for_each(|record| after.apply(record));
+        after
     }
 
     /// One for all members that say the same.
@@ -158,9 +174,12 @@ impl ConsumerGroup {
 }
 
 impl ConsumerMember {
-    fn stand(&mut self, value: Option<&ConsumerGroupCurrentMemberAssignmentValue>) {
-        let none = ConsumerGroupCurrentMemberAssignmentValue::default();
-        let value = value.unwrap_or(&none);
+    /// What it says in the classic protocol, if it speaks that. A record without the field has no protocols.
+    pub fn classic(&self) -> Option<&ClassicMemberMetadata> {
+        self.metadata.classic_member_metadata.as_ref().filter(|classic| !classic.supported_protocols.is_empty())
+    }
+
+    fn stand(&mut self, value: &ConsumerGroupCurrentMemberAssignmentValue) {
         (self.epoch, self.previous_epoch) = (value.member_epoch, value.previous_member_epoch);
         self.standing = match value.state {
             1 => Standing::Revoking,

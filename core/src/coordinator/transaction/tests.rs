@@ -1,5 +1,5 @@
 use super::*;
-use crate::{record::internal::TransactionMarker, time::Timestamp};
+use crate::{coordinator::tests::OneTopic, record::internal::TransactionMarker, time::Timestamp};
 
 const SHARD: TopicPartition = TopicPartition { topic: TopicId([9; 16]), partition: 3 };
 const DAY: u64 = 86_400_000;
@@ -38,7 +38,7 @@ impl Bench {
     fn pass(&mut self, millis: u64) {
         self.now.monotonic = self.now.monotonic + Duration::from_millis(millis);
         self.now.wall = Timestamp(self.now.wall.0 + millis as i64);
-        self.coordinator.on_tick(self.now);
+        self.coordinator.on_tick(self.now, &OneTopic);
         self.commit();
     }
 

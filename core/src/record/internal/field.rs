@@ -2,6 +2,8 @@
 
 use std::{fmt::Write, sync::Arc};
 
+use bytes::Bytes;
+
 use super::reader::{Malformed, Reader, put_length};
 use crate::{config::value::print_double, ids::*};
 
@@ -175,6 +177,32 @@ impl Field for Arc<str> {
     fn draw(rng: &mut crate::rng::Rng) -> Self {
         let length = [0, 1, 126, 127, 128, 300][rng.below(6) as usize];
         (0..length).map(|_| ['a', '"', 'é', '中', '\u{1f980}'][rng.below(5) as usize]).collect::<String>().into()
+    }
+}
+
+impl Field for Bytes {
+    fn read(reader: &mut Reader<'_>, _: i16) -> Result<Self, Malformed> {
+        let length = reader.take_length()?.ok_or(Malformed::Null)?;
+        reader.take_bytes(length).map(Self::copy_from_slice)
+    }
+    fn write(&self, bytes: &mut Vec<u8>, _: i16) {
+        put_length(bytes, Some(self.len()));
+        bytes.extend_from_slice(self);
+    }
+    /// In base64.
+    fn print(&self, text: &mut String) {
+        const LETTERS: &[u8; 64] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
+        text.push('"');
+        for three in self.chunks(3) {
+            let bits = (0..3).fold(0, |bits, at| bits << 8 | usize::from(*three.get(at).unwrap_or(&0)));
+            let letter = |at: usize| if at <= three.len() { LETTERS[bits >> (18 - 6 * at) & 63] } else { b'=' };
+            text.extend((0..4).map(letter).map(char::from));
+        }
+        text.push('"');
+    }
+    #[cfg(test)]
+    fn draw(rng: &mut crate::rng::Rng) -> Self {
+        (0..rng.below(5)).map(|_| rng.below(256) as u8).collect()
     }
 }
 

@@ -6,6 +6,7 @@
 
 mod classic;
 mod consumer;
+pub mod embedded;
 mod layout;
 #[cfg(test)]
 mod tests;

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use super::{Checked, ghost};
 use crate::{
-    broker::Topics,
+    broker::{Broker, Topics},
     client::consumer::assignor::subscriber::read_assignment,
     coordinator::{
         Coordinator, LogRecord, Recorded,
@@ -108,11 +108,24 @@ impl GroupGhost {
     }
 }
 
+/// What has been reached of a group that changes its kind.
+pub(super) fn marks(broker: &Broker) -> impl Iterator<Item = &'static str> {
+    broker.groups().coordinators().filter_map(|(_, coordinator)| {
+        let (consumers, classic) =
+            (coordinator.committed().consumers().get(GROUP), coordinator.committed().classics().get(GROUP));
+        let is_mixed = consumers.is_some_and(|group| group.members.values().any(|member| member.classic().is_some()));
+        let is_back = classic.is_some_and(|group| group.leader.is_none() && !group.members.is_empty());
+        is_mixed
+            .then_some("a group has members of both protocols")
+            .or(is_back.then_some("a group is a classic one again"))
+    })
+}
+
 /// What the leader of a classic group gave its members.
 fn check_generation(id: &str, generation: &GroupMetadataValue) -> Checked {
     let mut held = SortedSet::new();
     for member in &generation.members {
-        for partition in read_assignment(member.assignment.clone()).into_iter().flatten() {
+        for partition in read_assignment(&member.assignment).into_iter().flatten() {
             if !held.insert(partition.clone()) {
                 let what = format!("{} of {id} is given {partition}, which another member has", member.member_id);
                 return Err(("G1", what));

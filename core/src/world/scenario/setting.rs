@@ -102,6 +102,7 @@ const SETTINGS: &[Setting] = &[
     setting!(time "heartbeat.interval", MILLI, cluster.heartbeat_interval),
     setting!(positive "visitors", u32, 100, visitors),
     setting!(number "members", u32, 100, members),
+    setting!(number "migrants", u32, 100, migrants),
     setting!(number "movers", u32, 100, movers),
     setting!(time "duration", Duration::ZERO, duration),
     Setting { name: "row", print: |swarm| row_word(swarm.row).to_owned(), set: set_row },

@@ -32,15 +32,17 @@ const MEMBERS: u32 = 1_000;
 pub(super) const LOOK: Duration = Duration::from_millis(100);
 
 /// Half of all worlds have a group of the classic protocol, with each of the ways to assign.
-fn protocol(seed: u64) -> (GroupProtocol, Assignors) {
-    let protocol = if seed.is_multiple_of(2) { GroupProtocol::Consumer } else { GroupProtocol::Classic };
+fn protocol(Swarm { seed, migrants, .. }: &Swarm, index: u32, life: u32) -> (GroupProtocol, Assignors) {
+    let has_switched = index < *migrants && !life.is_multiple_of(2);
+    let protocol =
+        if seed.is_multiple_of(2) != has_switched { GroupProtocol::Consumer } else { GroupProtocol::Classic };
     (protocol, Assignors(vec![Assignor::ALL[(seed / 2 % 4) as usize]]))
 }
 
 /// The first `members` visitors are; each process of one is another member.
 pub(super) fn of(swarm: &Swarm, index: u32, life: u32) -> Option<Consumer> {
     (index < swarm.members && swarm.topics > 0).then(|| {
-        let (protocol, assignors) = protocol(swarm.seed);
+        let (protocol, assignors) = protocol(swarm, index, life);
         let config = ConsumerConfig {
             group: GROUP.to_owned(),
             protocol,

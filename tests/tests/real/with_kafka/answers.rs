@@ -11,6 +11,7 @@ mod groups;
 mod log_dirs;
 mod members;
 mod metadata;
+mod migration;
 mod moves;
 mod offsets;
 mod produce;

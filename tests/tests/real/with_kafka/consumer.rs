@@ -116,7 +116,7 @@ fn members_are_given_what_the_java_client_gives_them() {
             assert_eq!(words[..2], [&member.id, &hex(&member.write())]);
             let bytes = words[2].as_bytes().chunks(2).map(|pair| std::str::from_utf8(pair).unwrap());
             let bytes: Vec<u8> = bytes.map(|pair| u8::from_str_radix(pair, 16).unwrap()).collect();
-            let mut theirs = read_assignment(bytes.into()).unwrap();
+            let mut theirs = read_assignment(&bytes).unwrap();
             let mut ours = ours.clone();
             (ours.sort(), theirs.sort());
             moved += usize::from(ours != member.owned);

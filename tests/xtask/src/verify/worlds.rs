@@ -9,7 +9,7 @@ use crate::run;
 const PLAIN: u64 = 60;
 const FULL: u64 = 2_000;
 /// What a seed by itself never draws. Their first seeds are tests of `cargo test`; so many others run with `--full`.
-const SCENARIOS: [&str; 5] = ["quorum", "replication", "groups", "transactions", "compaction"];
+const SCENARIOS: [&str; 6] = ["quorum", "replication", "groups", "migration", "transactions", "compaction"];
 const OF_EACH_SCENARIO: u64 = 200;
 /// Where there is no commit to go by.
 const START: u64 = 1_000;

@@ -25,7 +25,7 @@ fn member(configs: &[(&str, &str)], partitions: &[PartitionIndex]) -> Stage {
 fn said(stage: &mut Stage) -> Vec<(&'static str, i32, usize)> {
     let said = std::mem::take(&mut stage.asked).into_iter().filter_map(|(_, question)| match question {
         Question::JoinGroup { member, joining, .. } => {
-            let said = Subscriber::read(String::new(), None, joining.protocols[0].1.clone()).unwrap();
+            let said = Subscriber::read(String::new(), None, &joining.protocols[0].1).unwrap();
             Some(("join", member.epoch, said.owned.len()))
         }
         Question::SyncGroup { member, .. } => Some(("sync", member.epoch, 0)),
@@ -57,7 +57,7 @@ fn who_leads_says_who_reads_what() {
         Question::SyncGroup { syncing, .. } => Some(syncing.clone()),
         _ => None,
     });
-    let given = sync.unwrap().assignments.into_iter().map(|(id, given)| (id, read_assignment(given).unwrap()));
+    let given = sync.unwrap().assignments.into_iter().map(|(id, given)| (id, read_assignment(&given).unwrap()));
     assert_eq!(given.collect::<Vec<_>>(), [("given".to_owned(), vec![of(0)]), ("other".to_owned(), vec![of(1)])]);
     assert_eq!(said(&mut stage), [("join", 0, 0), ("join", 0, 0), ("sync", 1, 0)]);
     assert_eq!(stage.poll(), Ok(Polled::Assigned(vec![of(0)])));
@@ -180,7 +180,7 @@ fn it_finds_the_topics_of_an_expression_itself() {
     stage.consumer.subscribe(stage.now.monotonic, Subscription::Pattern("[s-u]".to_owned())).unwrap();
     assert_eq!(stage.poll(), Ok(Polled::Records(Vec::new())));
     let joined = stage.asked.iter().find_map(|(_, question)| match question {
-        Question::JoinGroup { joining, .. } => Subscriber::read(String::new(), None, joining.protocols[0].1.clone()),
+        Question::JoinGroup { joining, .. } => Subscriber::read(String::new(), None, &joining.protocols[0].1),
         _ => None,
     });
     assert_eq!(joined.unwrap().topics, ["t".into()]);

@@ -6,9 +6,10 @@ use bytes::Bytes;
 
 use super::{Classic, Phase, Stored, supersede};
 use crate::{
-    coordinator::{GroupOptions, MemberId, Outbox, Synced, Told, subscription},
+    coordinator::{GroupOptions, MemberId, Outbox, Synced, Told},
     error::ErrorCode,
     ids::RequestId,
+    record::internal::offsets::embedded::Subscription,
     sorted::{SortedMap, SortedSet},
     time::Now,
 };
@@ -125,7 +126,7 @@ impl Classic {
         }
         let mut topics = SortedSet::new();
         for member in self.members.values() {
-            topics.extend(subscription::topics(&member.metadata(self.protocol.as_deref()))?);
+            topics.extend(Subscription::decode_topics(&member.metadata(self.protocol.as_deref())).ok()?);
         }
         Some(topics)
     }

@@ -219,9 +219,7 @@ impl Classic {
         let late = self.members.iter().filter(|(_, member)| is_late(member)).map(|(id, _)| Arc::clone(id));
         late.collect::<Vec<_>>().iter().for_each(|id| self.remove(id, out));
         if !self.elect() && !self.members.is_empty() {
-            let until = now.monotonic + self.rebalance_timeout();
-            let gathering = Gathering { until, is_first: false, has_newcomer: false, left: Duration::ZERO };
-            return self.phase = Phase::Preparing(gathering);
+            return self.gather_again(now);
         }
         self.generation = self.generation.checked_add(1).unwrap_or(1);
         self.protocol = self.select_protocol();
@@ -241,6 +239,12 @@ impl Classic {
                 out.told.push((request, Told::Joined(joined)));
             }
         }
+    }
+
+    /// There is nobody to lead a generation: its members are waited for once more.
+    pub(super) fn gather_again(&mut self, now: Now) {
+        let until = now.monotonic + self.rebalance_timeout();
+        self.phase = Phase::Preparing(Gathering { until, is_first: false, has_newcomer: false, left: Duration::ZERO });
     }
 
     /// Makes sure that the leader is one of those that joined. False if nobody has.

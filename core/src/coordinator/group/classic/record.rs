@@ -65,7 +65,8 @@ impl Classic {
         out.store(self.record(None), Stored::Nothing);
     }
 
-    /// As another coordinator left it. Its members have a session time-out from now on to be heard of.
+    /// As another coordinator left it. Its members have a session time-out from now on to be heard of. Those that nobody
+    /// leads were never given anything in this generation, and are to join again.
     pub fn load(now: Now, value: &GroupMetadataValue) -> Self {
         let mut group = Self {
             since: value.current_state_timestamp.unwrap_or(now.wall),
@@ -84,7 +85,17 @@ impl Classic {
             group.members.insert(id, load_member(now, group.protocol.clone(), member));
         }
         group.subscribed = group.subscriptions();
+        if group.leader.is_none() && !group.is_empty() {
+            group.gather_again(now);
+        }
         group
+    }
+
+    /// All that a member has offered, of which a record has only one.
+    pub fn set_protocols(&mut self, member: &str, protocols: Vec<(Arc<str>, Bytes)>) {
+        if let Some(member) = self.members.get_mut(member) {
+            member.protocols = protocols;
+        }
     }
 
     /// The record that `then` waits for is committed, or never will be.

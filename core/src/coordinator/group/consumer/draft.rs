@@ -51,7 +51,10 @@ impl<'a> Draft<'a> {
 
     /// There is something to assign anew.
     pub fn raise_epoch(&mut self, metadata_hash: i64) {
-        let epoch = self.group.epoch.saturating_add(1);
+        self.set_epoch(self.group.epoch.saturating_add(1), metadata_hash);
+    }
+
+    pub fn set_epoch(&mut self, epoch: i32, metadata_hash: i64) {
         let value = Some(ConsumerGroupMetadataValue { epoch, metadata_hash });
         self.push(OffsetsRecord::ConsumerGroupMetadata { group: Arc::clone(self.id), value });
     }

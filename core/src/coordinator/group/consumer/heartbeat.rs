@@ -5,7 +5,7 @@ use std::sync::Arc;
 use super::{AWAY, Assigned, ConsumerGroup, ConsumerMember, draft::Draft, reconcile::reconcile};
 use crate::{
     coordinator::{
-        GroupId, MemberId, Refusal,
+        GroupId, MemberId, Refusal, TopicView,
         group::assign::{ASSIGNORS, Subscriber, assign},
     },
     error::ErrorCode,
@@ -14,16 +14,6 @@ use crate::{
     record::internal::{OffsetsRecord, offsets::ConsumerGroupMemberMetadataValue},
     sorted::{SortedMap, SortedSet},
 };
-
-/// The topics there are, as the coordinator's broker knows them.
-pub trait TopicView {
-    /// Another number: something may have changed.
-    fn version(&self) -> u64;
-    /// The topic's id, and how many partitions it has.
-    fn topic(&self, name: &str) -> Option<(TopicId, i32)>;
-    /// Of all there are.
-    fn names(&self) -> Vec<&str>;
-}
 
 /// What a ConsumerGroupHeartbeat says. What is `None` is as it was.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -69,17 +59,32 @@ pub(in crate::coordinator) fn heartbeat(
     find_member(id, &mut draft, beating)?;
     let before = draft.group.members.get(&beating.member).cloned().unwrap_or_default();
     let metadata = updated(&before.metadata, beating);
-    let mut has_changed = metadata.subscribed_topic_names != before.metadata.subscribed_topic_names
-        || metadata.subscribed_topic_regex != before.metadata.subscribed_topic_regex;
     if let Some(text) = &metadata.subscribed_topic_regex
         && let Err(why) = draft.group.pattern(text)
     {
         let why = format!("SubscribedTopicRegex `{text}` is not a valid regular expression: {why}.");
         return Err(Refusal::new(ErrorCode::InvalidRegularExpression, why));
     }
-    if metadata != before.metadata || !draft.group.members.contains_key(&beating.member) {
+    let next = advance(&mut draft, (&beating.member, metadata), beating.owned.as_ref(), (topics, has_news));
+    let subscribes = beating.topics.is_some() || beating.regex.is_some();
+    let is_full = beating.epoch == 0 || (beating.rebalance_timeout.is_some() && subscribes && beating.owned.is_some());
+    let assignment = (is_full || next.assigned != before.assigned).then(|| next.assigned.clone());
+    Ok((draft.records, Beaten { member: Arc::clone(&beating.member), epoch: next.epoch, assignment }))
+}
+
+/// Takes what a member says of itself, assigns anew if anything has changed, and moves the member a step to its target.
+pub(super) fn advance(
+    draft: &mut Draft<'_>,
+    (member, metadata): (&MemberId, ConsumerGroupMemberMetadataValue),
+    owned: Option<&Assigned>,
+    (topics, has_news): (&dyn TopicView, bool),
+) -> ConsumerMember {
+    let before = draft.group.members.get(member).map(|member| &member.metadata);
+    let (named, regex) = before.map_or((&[][..], &None), |it| (&it.subscribed_topic_names, &it.subscribed_topic_regex));
+    let mut has_changed = metadata.subscribed_topic_names != named || metadata.subscribed_topic_regex != *regex;
+    if before != Some(&metadata) {
         let assignor = preferred_assignor(&draft.group);
-        draft.set_metadata(&beating.member, metadata);
+        draft.set_metadata(member, metadata);
         has_changed |= preferred_assignor(&draft.group) != assignor;
     }
     if has_changed || has_news {
@@ -89,18 +94,14 @@ pub(in crate::coordinator) fn heartbeat(
         }
     }
     if draft.group.epoch > draft.group.assignment_epoch {
-        set_targets(&mut draft, topics);
+        set_targets(draft, topics);
     }
-    let group = &draft.group;
-    let standing = group.members.get(&beating.member).cloned().unwrap_or_default();
-    let next = reconcile(group, (&beating.member, &standing), beating.owned.as_ref());
+    let standing = draft.group.members.get(member).cloned().unwrap_or_default();
+    let next = reconcile(&draft.group, (member, &standing), owned);
     if next != standing {
-        draft.set_standing(&beating.member, &next);
+        draft.set_standing(member, &next);
     }
-    let subscribes = beating.topics.is_some() || beating.regex.is_some();
-    let is_full = beating.epoch == 0 || (beating.rebalance_timeout.is_some() && subscribes && beating.owned.is_some());
-    let assignment = (is_full || next.assigned != before.assigned).then(|| next.assigned.clone());
-    Ok((draft.records, Beaten { member: Arc::clone(&beating.member), epoch: next.epoch, assignment }))
+    next
 }
 
 fn find_member(id: &GroupId, draft: &mut Draft<'_>, beating: &Beating) -> Result<(), Refusal> {
@@ -112,7 +113,9 @@ fn find_member(id: &GroupId, draft: &mut Draft<'_>, beating: &Beating) -> Result
             Err(Refusal::new(ErrorCode::UnknownMemberId, format!("Instance id {instance} is unknown.")))
         }
         (Some(instance), Some(holder)) if is_joining && (holder != *member || is_away(&draft.group, &holder)) => {
-            replace(draft, beating, (instance, &holder))
+            check_released(&draft.group, member, (instance, &holder))?;
+            take_place(draft, member, &holder);
+            Ok(())
         }
         (Some(instance), Some(holder)) if holder != *member => {
             let why = format!("Static member {member} with instance id {instance} was fenced by member {holder}.");
@@ -133,27 +136,26 @@ fn is_away(group: &ConsumerGroup, member: &MemberId) -> bool {
     group.members.get(member).is_some_and(|member| member.epoch == AWAY)
 }
 
-/// A static member is back: it takes the target of who it was, and has nothing yet.
-fn replace(
-    draft: &mut Draft<'_>,
-    beating: &Beating,
-    (instance, holder): (&Arc<str>, &MemberId),
-) -> Result<(), Refusal> {
-    let Some(before) = draft.group.members.get(holder).cloned() else { return Ok(()) };
-    if before.epoch != AWAY {
-        let why = format!(
-            "Static member {} with instance id {instance} cannot join the group because the instance id is owned by \
-             {holder} member.",
-            beating.member
-        );
-        return Err(Refusal::new(ErrorCode::UnreleasedInstanceId, why));
+/// A member of the classic protocol never says that it is away.
+fn check_released(group: &ConsumerGroup, member: &str, (instance, holder): (&str, &MemberId)) -> Result<(), Refusal> {
+    if is_away(group, holder) || group.members.get(holder).is_none_or(|holder| holder.classic().is_some()) {
+        return Ok(());
     }
+    let why = format!(
+        "Static member {member} with instance id {instance} cannot join the group because the instance id is owned by \
+         {holder} member."
+    );
+    Err(Refusal::new(ErrorCode::UnreleasedInstanceId, why))
+}
+
+/// A static member is back: it takes the target of who it was, and has nothing yet.
+pub(super) fn take_place(draft: &mut Draft<'_>, member: &MemberId, holder: &MemberId) {
+    let Some(before) = draft.group.members.get(holder).cloned() else { return };
     let target = draft.group.targets.get(holder).cloned().unwrap_or_default();
     draft.remove_member(holder);
-    draft.set_metadata(&beating.member, before.metadata);
-    draft.set_target(&beating.member, &target);
-    draft.set_standing(&beating.member, &ConsumerMember::default());
-    Ok(())
+    draft.set_metadata(member, before.metadata);
+    draft.set_target(member, &target);
+    draft.set_standing(member, &ConsumerMember::default());
 }
 
 /// Its answer may have been lost, so that it says the epoch before; then it has no more than it was given (G2).
@@ -192,6 +194,7 @@ fn updated(before: &ConsumerGroupMemberMetadataValue, beating: &Beating) -> Cons
         subscribed_topic_regex: regex.filter(|regex| !regex.is_empty()),
         rebalance_timeout: beating.rebalance_timeout.unwrap_or(before.rebalance_timeout),
         server_assignor: beating.assignor.clone().or_else(|| before.server_assignor.clone()),
+        classic_member_metadata: None,
     }
 }
 

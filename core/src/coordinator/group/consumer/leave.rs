@@ -7,15 +7,12 @@ use crate::{
     record::internal::OffsetsRecord,
 };
 
-/// `epoch` says whether it goes for good.
-///
 /// # Errors
 /// `UnknownMemberId`; `FencedInstanceId` of a static member that another one is.
-pub(in crate::coordinator) fn leave(
-    (id, group): (&GroupId, &ConsumerGroup),
+pub(in crate::coordinator) fn check_leaving<'a>(
+    (id, group): (&GroupId, &'a ConsumerGroup),
     (member, instance): (&MemberId, Option<&str>),
-    epoch: i32,
-) -> Result<Vec<OffsetsRecord>, Refusal> {
+) -> Result<&'a ConsumerMember, Refusal> {
     if let Some(instance) = instance {
         match group.instance(instance) {
             None => {
@@ -29,20 +26,20 @@ pub(in crate::coordinator) fn leave(
             Some(_) => {}
         }
     }
-    let Some(found) = group.members.get(member) else {
-        return Err(Refusal::new(
-            ErrorCode::UnknownMemberId,
-            format!("Member {member} is not a member of group {id}."),
-        ));
-    };
-    if epoch != AWAY {
-        return Ok(remove((id, group), std::slice::from_ref(member)));
-    }
-    // What it has is kept for it until its session is over.
+    let unknown =
+        || Refusal::new(ErrorCode::UnknownMemberId, format!("Member {member} is not a member of group {id}."));
+    group.members.get(member).ok_or_else(unknown)
+}
+
+/// A static member leaves to come back: what it has is kept for it until its session is over.
+pub(in crate::coordinator) fn go_away(
+    (id, group): (&GroupId, &ConsumerGroup),
+    (member, found): (&MemberId, &ConsumerMember),
+) -> Vec<OffsetsRecord> {
     let mut draft = Draft::new(id, group);
     let away = ConsumerMember { epoch: AWAY, previous_epoch: found.epoch, revoking: Assigned::new(), ..found.clone() };
     draft.set_standing(member, &away);
-    Ok(draft.records)
+    draft.records
 }
 
 /// Members are no more, and what they had is assigned anew.

@@ -55,8 +55,8 @@ fn step(
     next(group.assignment_epoch, standing, kept, none)
 }
 
-fn held_by_others(group: &ConsumerGroup, id: &MemberId) -> Assigned {
-    let others = group.members.iter().filter(|(other, _)| *other != id);
+pub(super) fn held_by_others(group: &ConsumerGroup, id: &str) -> Assigned {
+    let others = group.members.iter().filter(|(other, _)| ***other != *id);
     let held = others.flat_map(|(_, member)| member.assigned.iter().chain(&member.revoking));
     held.copied().collect::<Vec<TopicPartition>>().into_iter().collect()
 }

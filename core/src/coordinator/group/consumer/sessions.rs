@@ -12,8 +12,9 @@ use crate::{
 #[derive(Clone, Copy, Debug)]
 struct Session {
     until: Instant,
-    /// By when it is to have given up what it must, in which epoch.
-    revoke_by: Option<(i32, Instant)>,
+    /// In which epoch it came to owe something, and by when: to give up what it must; or, of a classic member, to join again or
+    /// to ask for its assignment.
+    owes: Option<(i32, Instant)>,
 }
 
 #[derive(Clone, Debug)]
@@ -23,34 +24,73 @@ pub struct Sessions {
     members: SortedMap<MemberId, Session>,
     /// The topics were looked at as of this version.
     pub topics_version: u64,
+    /// The log did not take it as a classic group: it stays what it is, whoever goes.
+    pub is_too_large: bool,
 }
 
 impl Sessions {
     pub fn new(timeout: Duration) -> Self {
-        Self { timeout, members: SortedMap::new(), topics_version: 0 }
+        Self { timeout, members: SortedMap::new(), topics_version: 0, is_too_large: false }
     }
 
-    /// Of a group that was coordinated elsewhere: all are heard of just now.
-    pub fn load(now: Instant, timeout: Duration, group: &ConsumerGroup) -> Self {
-        let mut sessions = Self::new(timeout);
-        group.members.iter().for_each(|(id, member)| sessions.see(now, id, member));
-        sessions
+    /// Members that are no more are waited for no longer. Those that are not known are heard of just now: the group was
+    /// coordinated elsewhere, or was a classic one.
+    pub fn keep_to(&mut self, now: Instant, group: &ConsumerGroup) {
+        self.members.retain(|id, _| group.members.contains_key(id));
+        if self.members.len() == group.members.len() {
+            return;
+        }
+        for (id, member) in &group.members {
+            if !self.members.contains_key(id) {
+                self.see(now, id, member);
+                // Whether it has asked for its assignment is not known.
+                if member.classic().is_some() {
+                    self.excuse(id);
+                }
+            }
+        }
     }
 
+    /// It has sent a ConsumerGroupHeartbeat, or a JoinGroup.
     pub fn see(&mut self, now: Instant, id: &MemberId, member: &ConsumerMember) {
-        let before = self.members.get(id).and_then(|session| session.revoke_by);
-        let timeout = Duration::from_millis(member.metadata.rebalance_timeout.max(0) as u64);
-        let revoke_by = (!member.revoking.is_empty()).then(|| match before {
-            Some((epoch, by)) if epoch == member.epoch => (epoch, by),
-            _ => (member.epoch, now + timeout),
-        });
-        self.members.insert(Arc::clone(id), Session { until: now + self.timeout, revoke_by });
+        let anew = (member.epoch, now + millis(member.metadata.rebalance_timeout));
+        let owes = match self.members.get(id).and_then(|session| session.owes) {
+            _ if member.classic().is_some() => Some(anew),
+            _ if member.revoking.is_empty() => None,
+            Some((epoch, by)) if epoch == member.epoch => Some((epoch, by)),
+            _ => Some(anew),
+        };
+        self.members.insert(Arc::clone(id), Session { until: now + self.timeout_of(member), owes });
     }
 
-    /// A static member that is away has given up everything. It is waited for until its session is over.
-    pub fn excuse(&mut self, id: &MemberId) {
+    /// A classic member is there, and owes what it owed.
+    pub fn on_heard(&mut self, now: Instant, id: &str, member: &ConsumerMember) {
+        let until = now + self.timeout_of(member);
+        self.members.get_mut(id).into_iter().for_each(|session| session.until = until);
+    }
+
+    /// A classic member has its assignment.
+    pub fn on_synced(&mut self, now: Instant, id: &str, member: &ConsumerMember) {
+        self.on_heard(now, id, member);
+        self.excuse(id);
+    }
+
+    /// A classic member is told to join again. Its time runs from when it was first told (L7).
+    pub fn await_join(&mut self, now: Instant, id: &str, member: &ConsumerMember) {
         if let Some(session) = self.members.get_mut(id) {
-            session.revoke_by = None;
+            session.owes.get_or_insert((member.epoch, now + millis(member.metadata.rebalance_timeout)));
+        }
+    }
+
+    /// A classic member says its own.
+    fn timeout_of(&self, member: &ConsumerMember) -> Duration {
+        member.classic().map_or(self.timeout, |classic| millis(classic.session_timeout))
+    }
+
+    /// It owes nothing, as a static member that is away. It is waited for until its session is over.
+    pub fn excuse(&mut self, id: &str) {
+        if let Some(session) = self.members.get_mut(id) {
+            session.owes = None;
         }
     }
 
@@ -58,12 +98,7 @@ impl Sessions {
         self.members.remove(id);
     }
 
-    /// Members that are no more are waited for no longer.
-    pub fn keep_to(&mut self, group: &ConsumerGroup) {
-        self.members.retain(|id, _| group.members.contains_key(id));
-    }
-
-    /// Members whose time is over.
+    /// Members whose time is over, sorted.
     pub fn take_late(&mut self, now: Instant) -> Vec<MemberId> {
         let is_late = |session: &Session| session.deadline() <= now;
         let late = self.members.iter().filter(|(_, session)| is_late(session)).map(|(id, _)| Arc::clone(id));
@@ -79,6 +114,10 @@ impl Sessions {
 
 impl Session {
     fn deadline(&self) -> Instant {
-        sooner(Some(self.until), self.revoke_by.map(|(_, by)| by)).unwrap_or(self.until)
+        sooner(Some(self.until), self.owes.map(|(_, by)| by)).unwrap_or(self.until)
     }
+}
+
+fn millis(span: i32) -> Duration {
+    Duration::from_millis(span.max(0) as u64)
 }

@@ -1,7 +1,11 @@
 //! Members that heartbeat in any order, whose answers are lost, and who come and go.
 
 use super::*;
-use crate::{coordinator::Refusal, error::ErrorCode, rng::Rng};
+use crate::{
+    coordinator::{Refusal, TopicView},
+    error::ErrorCode,
+    rng::Rng,
+};
 use proptest::prelude::*;
 
 /// Two topics; the second has `0` partitions more than the first.
@@ -16,6 +20,10 @@ impl TopicView for Topics {
     fn topic(&self, name: &str) -> Option<(TopicId, i32)> {
         let number = ["one", "two"].iter().position(|known| *known == name)? as u8;
         Some((TopicId([number + 1; 16]), 5 + i32::from(number) * self.0))
+    }
+
+    fn name(&self, topic: TopicId) -> Option<&str> {
+        ["one", "two"].get(usize::from(topic.0[0]) - 1).copied()
     }
 
     fn names(&self) -> Vec<&str> {

@@ -2,7 +2,16 @@
 
 use std::sync::Arc;
 
-use crate::{ids::*, record::internal::table::structures};
+use bytes::Bytes;
+
+use crate::{
+    ids::*,
+    record::internal::{
+        field::Field,
+        reader::{Malformed, Reader},
+        table::structures,
+    },
+};
 
 structures! {
     ConsumerGroupMetadataValue {
@@ -21,6 +30,22 @@ structures! {
         /// In milliseconds.
         rebalance_timeout: i32 = "rebalanceTimeoutMs" or -1,
         server_assignor: Option<Arc<str>> = "serverAssignor",
+        /// `None`: it speaks the consumer protocol. That is written, since what is left out is not `None` in Kafka.
+        classic_member_metadata: Option<ClassicMemberMetadata> = "classicMemberMetadata" tag 0
+            or Some(ClassicMemberMetadata::default()),
+    }
+
+    /// Of a member that speaks the classic protocol.
+    ClassicMemberMetadata {
+        /// In milliseconds.
+        session_timeout: i32 = "sessionTimeoutMs",
+        supported_protocols: Vec<ClassicProtocol> = "supportedProtocols",
+    }
+
+    /// A way to assign, and the member's subscription for it.
+    ClassicProtocol {
+        name: Arc<str> = "name",
+        metadata: Bytes = "metadata",
     }
 
     ConsumerGroupTargetAssignmentMetadataValue {
@@ -52,5 +77,26 @@ structures! {
     AssignedTopic {
         topic_id: TopicId = "topicId",
         partitions: Vec<PartitionIndex> = "partitions",
+    }
+}
+
+/// A tagged structure that may be none: a number before it says whether it is there.
+impl Field for Option<ClassicMemberMetadata> {
+    fn read(reader: &mut Reader<'_>, version: i16) -> Result<Self, Malformed> {
+        (reader.take_varint()? > 0).then(|| Field::read(reader, version)).transpose()
+    }
+    fn write(&self, bytes: &mut Vec<u8>, version: i16) {
+        bytes.push(u8::from(self.is_some()));
+        self.iter().for_each(|classic| classic.write(bytes, version));
+    }
+    fn print(&self, text: &mut String) {
+        match self {
+            Some(classic) => classic.print(text),
+            None => text.push_str("null"),
+        }
+    }
+    #[cfg(test)]
+    fn draw(rng: &mut crate::rng::Rng) -> Self {
+        (rng.below(2) > 0).then(|| Field::draw(rng))
     }
 }

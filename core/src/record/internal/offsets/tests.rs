@@ -86,6 +86,37 @@ fn names_are_kafkas() {
     assert_eq!(value.fields(), expected);
 }
 
+#[test]
+fn a_members_protocol_is_written_as_kafka_writes_it() {
+    let protocol = ClassicProtocol { name: text("r"), metadata: Bytes::from_static(&[1, 2]) };
+    let classic = ClassicMemberMetadata { session_timeout: 7, supported_protocols: vec![protocol] };
+    let printed = r#"{"sessionTimeoutMs":7,"supportedProtocols":[{"name":"r","metadata":"AQI="}]}"#;
+    for (classic_member_metadata, tags, printed) in [
+        (None, &b"\x01\0\x01\0"[..], "null"),
+        (Some(classic), b"\x01\0\x0d\x01\0\0\0\x07\x02\x02r\x03\x01\x02\0\0", printed),
+    ] {
+        let value = ConsumerGroupMemberMetadataValue { classic_member_metadata, ..Default::default() };
+        assert_eq!(versioned(&value), [b"\0\0\0\0\x01\x01\x01\0\xff\xff\xff\xff\0", tags].concat());
+        assert_eq!(value.fields().pop(), Some(("classicMemberMetadata", printed.to_owned())));
+    }
+}
+
+#[test]
+fn a_subscription_of_a_version_to_come_is_read_as_the_latest() {
+    let said = embedded::Subscription {
+        topics: vec![text("t")],
+        user_data: Some(Bytes::from_static(b"u")),
+        owned: vec![(text("t"), vec![1, 2])],
+        generation: Some(4),
+        rack: Some(text("r")),
+    };
+    let later = [&[0, 9], &said.encode()[2..], b"more"].concat();
+    assert_eq!(embedded::Subscription::decode(&later), Ok(said));
+    // P3
+    let nameless = [&[0, 0][..], &100_001_i32.to_be_bytes(), &[0; 200_002]].concat();
+    assert_eq!(embedded::Subscription::decode_topics(&nameless), Err(Malformed::Truncated));
+}
+
 proptest! {
     #[test]
     fn records_of_the_consumer_protocol_read_back(seed: u64) {

@@ -19,8 +19,7 @@ use ottla_core::wire::Api;
 
 use super::{Both, Outcome, Side, compare, text, with};
 
-/// What a consumer of the topic `grouped` says, and is told.
-const SUBSCRIPTION: &[u8] = b"\0\0\0\0\0\x01\0\x07grouped\xff\xff\xff\xff";
+/// What a consumer of the topic `grouped` is told.
 const ASSIGNMENT: &[u8] = b"\0\0\0\0\0\x01\0\x07grouped\0\0\0\x01\0\0\0\0\xff\xff\xff\xff";
 
 fn finding(version: i16, kind: i8, keys: &[&str]) -> FindCoordinatorRequest {
@@ -76,7 +75,11 @@ fn coordinators_are_found() {
     });
 }
 
-fn joining(group: &str, member: &StrBytes) -> JoinGroupRequest {
+/// Of a consumer of the topic that the group's name begins with.
+pub(super) fn joining(group: &str, member: &StrBytes) -> JoinGroupRequest {
+    let topic = topic_of(group).as_bytes();
+    let subscription =
+        Bytes::from([b"\0\0\0\0\0\x01\0", &[topic.len() as u8][..], topic, b"\xff\xff\xff\xff"].concat());
     with(|request: &mut JoinGroupRequest| {
         (request.group_id, request.member_id) = (text(group), member.clone());
         (request.session_timeout_ms, request.rebalance_timeout_ms) = (30_000, -1);
@@ -84,17 +87,17 @@ fn joining(group: &str, member: &StrBytes) -> JoinGroupRequest {
         request.protocols = ["range", "roundrobin"]
             .map(|name| {
                 with(|protocol: &mut JoinGroupRequestProtocol| {
-                    (protocol.name, protocol.metadata) = (text(name), Bytes::from_static(SUBSCRIPTION));
+                    (protocol.name, protocol.metadata) = (text(name), subscription.clone());
                 })
             })
             .to_vec();
     })
 }
 
-type Members = BTreeMap<&'static str, StrBytes>;
+pub(super) type Members = BTreeMap<&'static str, StrBytes>;
 
 /// Joins until it is a member. Each side has its own id for it.
-fn join(both: &mut Both, version: i16, group: &str) -> Members {
+pub(super) fn join(both: &mut Both, version: i16, group: &str) -> Members {
     let request = |member: &StrBytes| {
         let mut request = joining(group, member);
         if version >= 1 {
@@ -123,7 +126,7 @@ fn join(both: &mut Both, version: i16, group: &str) -> Members {
     members
 }
 
-fn syncing(version: i16, group: &str, member: &StrBytes, generation: i32) -> SyncGroupRequest {
+pub(super) fn syncing(version: i16, group: &str, member: &StrBytes, generation: i32) -> SyncGroupRequest {
     with(|request: &mut SyncGroupRequest| {
         (request.group_id, request.member_id, request.generation_id) = (text(group), member.clone(), generation);
         if version >= 5 {
@@ -135,7 +138,7 @@ fn syncing(version: i16, group: &str, member: &StrBytes, generation: i32) -> Syn
     })
 }
 
-fn beating(group: &str, member: &StrBytes, generation: i32) -> HeartbeatRequest {
+pub(super) fn beating(group: &str, member: &StrBytes, generation: i32) -> HeartbeatRequest {
     with(|request: &mut HeartbeatRequest| {
         (request.group_id, request.member_id, request.generation_id) = (text(group), member.clone(), generation);
     })

@@ -63,7 +63,7 @@ fn only_error(told: &mut ConsumerGroupHeartbeatResponse) {
     (told.member_epoch, told.error_message, told.assignment) = (0, None, None);
 }
 
-fn committing(group: &str, epoch: i32, topic: &str) -> OffsetCommitRequest {
+pub(super) fn committing(group: &str, epoch: i32, topic: &str) -> OffsetCommitRequest {
     with(|request: &mut OffsetCommitRequest| {
         (request.group_id, request.member_id) = (text(group), text("member"));
         request.generation_id_or_member_epoch = epoch;

@@ -1,0 +1,167 @@
+//! A group's members are switched from one protocol to the other, one by one (KIP-848, `group.consumer.migration.policy` as
+//! `bidirectional`). While there is one of the consumer protocol the group is of that kind, and serves the others too.
+
+use std::sync::Arc;
+
+use super::{
+    Classic, Coordinator, Decision, Due, GroupId, Joined, MemberId, Told, TopicView,
+    group::{
+        classic::{Joining, Syncing},
+        consumer::{Claim, join, remove},
+    },
+};
+use crate::{error::ErrorCode, record::internal::OffsetsRecord, sorted::SortedSet, time::Now};
+
+impl Coordinator {
+    /// JoinGroup, where the coordinator assigns. `new_id` is for who has none.
+    pub(super) fn join_consumers(
+        &mut self,
+        now: Now,
+        topics: &dyn TopicView,
+        id: &GroupId,
+        (joining, new_id): (Joining, MemberId),
+    ) {
+        let Some(group) = self.recorded().consumers().get(id) else { return };
+        let member = joining.member.clone().unwrap_or(new_id);
+        let holder = joining.instance.as_ref().and_then(|instance| group.instance(instance));
+        let is_last = |holder: &&MemberId| {
+            joining.member.is_none()
+                && group.members.iter().all(|(id, member)| member.classic().is_some() != (id == *holder))
+        };
+        let decided = if holder.is_none() && !group.members.contains_key(&member) && !self.has_room_in(group) {
+            Err(ErrorCode::GroupMaxSizeReached)
+        } else if !group.supports(&joining) {
+            Err(ErrorCode::InconsistentGroupProtocol)
+        } else if joining.member.is_none() && joining.instance.is_none() && joining.must_know_id {
+            let refused = Joined::refused(member, ErrorCode::MemberIdRequired);
+            return self.out.told.push((joining.request, Told::Joined(refused)));
+        } else if let Some(last) = holder.filter(|holder| self.may_downgrade(id) && is_last(holder)).cloned() {
+            return self.join_in_place_of_last(now, topics, (id, last), (joining, member));
+        } else {
+            join((id, group), (&member, &joining), topics, self.has_news(id, topics))
+        };
+        match decided {
+            Ok((records, joined)) => {
+                let after = group.after(&records);
+                self.see_member(now, topics, (id, &after), &member);
+                self.decisions.push(Decision::new(records, Due::Told(joining.request, Told::Joined(joined))));
+            }
+            Err(error) => self.out.told.push((joining.request, Told::Joined(Joined::refused("".into(), error)))),
+        }
+    }
+
+    /// The last member of the consumer protocol is back as a classic one: so is the group.
+    fn join_in_place_of_last(
+        &mut self,
+        now: Now,
+        topics: &dyn TopicView,
+        (id, last): (&GroupId, MemberId),
+        joining: (Joining, MemberId),
+    ) {
+        match self.downgrade(now, topics, id, &[last]) {
+            Some(records) => self.decisions.push(Decision::new(records, Due::Nobody)),
+            None => self.create_classic(now, id),
+        }
+        self.with_classic(id, |group, options, out| group.join(now, options, joining, out));
+    }
+
+    /// SyncGroup, where the coordinator assigns.
+    pub(super) fn sync_consumers(
+        &mut self,
+        now: Now,
+        topics: &dyn TopicView,
+        id: &GroupId,
+        syncing: &Syncing,
+    ) -> Result<(), ErrorCode> {
+        let group = self.recorded().consumers().get(id).ok_or(ErrorCode::UnknownMemberId)?;
+        let member = group.classic_member((&syncing.member, syncing.instance.as_deref(), syncing.generation))?.clone();
+        let synced = group.synced(&member, syncing, topics);
+        self.with_sessions(id, |sessions| match synced {
+            Ok(_) => sessions.on_synced(now.monotonic, &syncing.member, &member),
+            Err(ErrorCode::RebalanceInProgress) => sessions.await_join(now.monotonic, &syncing.member, &member),
+            Err(_) => {}
+        });
+        // G8: it is told once what it is told is committed.
+        self.decisions.push(Decision::reply(Due::Told(syncing.request, Told::Synced(Ok(synced?)))));
+        Ok(())
+    }
+
+    /// Heartbeat, where the coordinator assigns.
+    pub(super) fn heartbeat_consumers(&mut self, now: Now, id: &GroupId, claim: Claim<'_>) -> Result<(), ErrorCode> {
+        let group = self.recorded().consumers().get(id).ok_or(ErrorCode::UnknownMemberId)?;
+        let member = group.classic_member(claim)?.clone();
+        let is_to_join = group.is_to_join(claim.0, &member);
+        self.with_sessions(id, |sessions| {
+            sessions.on_heard(now.monotonic, claim.0, &member);
+            if is_to_join {
+                sessions.await_join(now.monotonic, claim.0, &member);
+            }
+        });
+        if is_to_join { Err(ErrorCode::RebalanceInProgress) } else { Ok(()) }
+    }
+
+    /// Members of a consumer group go; `gone` are sorted. Gives the records that say so.
+    pub(super) fn remove_members(
+        &mut self,
+        now: Now,
+        topics: &dyn TopicView,
+        id: &GroupId,
+        gone: &[MemberId],
+    ) -> Vec<OffsetsRecord> {
+        self.downgrade(now, topics, id, gone).unwrap_or_else(|| {
+            self.with_sessions(id, |sessions| gone.iter().for_each(|member| sessions.forget(member)));
+            self.recorded().consumers().get(id).map(|group| remove((id, group), gone)).unwrap_or_default()
+        })
+    }
+
+    fn may_downgrade(&self, id: &GroupId) -> bool {
+        self.sessions.get(id).is_some_and(|sessions| !sessions.is_too_large)
+    }
+
+    /// Where only classic members stay the group is a classic one from here on. Gives the records that say so.
+    fn downgrade(
+        &mut self,
+        now: Now,
+        topics: &dyn TopicView,
+        id: &GroupId,
+        gone: &[MemberId],
+    ) -> Option<Vec<OffsetsRecord>> {
+        let group = self.recorded().consumers().get(id).filter(|_| self.may_downgrade(id))?;
+        let (value, mut records) = (group.downgraded(now.wall, topics, gone)?, group.tombstones(id));
+        let mut classic = Classic::load(now, &value);
+        // The record has room for one protocol. Who joins may have only another that all of them can.
+        for (member, found) in &group.members {
+            let protocols = found.classic().into_iter().flat_map(|classic| &classic.supported_protocols);
+            classic.set_protocols(member, protocols.map(|it| (Arc::clone(&it.name), it.metadata.clone())).collect());
+        }
+        self.sessions.remove(id);
+        self.classics.insert(Arc::clone(id), classic);
+        self.reschedule(id);
+        records.push(OffsetsRecord::GroupMetadata { group: Arc::clone(id), value: Some(value) });
+        Some(records)
+    }
+
+    /// The log did not take these records: who was to come or go has not, and a group is of the kind that it was.
+    pub(super) fn take_back(&mut self, now: Now, records: &[OffsetsRecord]) {
+        let changed = records.iter().filter_map(|record| match record {
+            OffsetsRecord::ConsumerGroupMetadata { group, .. }
+            | OffsetsRecord::ConsumerGroupMemberMetadata { group, .. } => Some(Arc::clone(group)),
+            _ => None,
+        });
+        for id in &changed.collect::<SortedSet<GroupId>>() {
+            self.load_group(now, id);
+            // L7: else its last member of the consumer protocol could never go.
+            self.with_sessions(id, |sessions| sessions.is_too_large |= changes_kind(records));
+        }
+    }
+}
+
+/// Whether these turn a group into the other kind. A part of them would leave it without members that still read (G1).
+pub(super) fn changes_kind(records: &[OffsetsRecord]) -> bool {
+    use OffsetsRecord::{ConsumerGroupMetadata, GroupMetadata};
+    matches!(
+        records,
+        [GroupMetadata { value: None, .. }, ConsumerGroupMetadata { value: Some(_), .. }, ..]
+            | [.., ConsumerGroupMetadata { value: None, .. }, GroupMetadata { value: Some(_), .. }]
+    )
+}
