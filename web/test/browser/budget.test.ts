@@ -1,7 +1,7 @@
 /**
  * What the built page weighs, held by `budget.json`: raised only in a commit that says why. `ottla_wasm` is the engine,
- * `ottla_lab` the Lab's, the first load the page and every script that it waits for, `home` what the Lab adds to it, and `lessons`
- * what lessons do, with their words in both languages.
+ * `ottla_lab` the Lab's, the first load the page and every script that it waits for, `home` what the Lab adds to it, `lessons`
+ * what lessons do, with their words in both languages, and `re2` what the console's first expression does.
  */
 
 import { readdirSync, readFileSync } from 'node:fs';

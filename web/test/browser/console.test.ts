@@ -58,6 +58,12 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
     await ended();
     await type(`kcat -G readers -X auto.offset.reset=earliest -c 1 -f 'read %s' '^(.*)*x|te'`);
     await tab.has('.said li', 'read of tea');
+    await ended();
+    await type(`kafka-topics --list --topic '(?!__).*'`);
+    await tab.has('.said .note', 'no looking ahead');
+    await tab.choose('#language', 'zh-Hans');
+    await tab.has('.said .note', '请换一种写法：(?!__).*');
+    await tab.choose('#language', 'en');
   });
 
   test('a topic is made, written to, read and described', async () => {

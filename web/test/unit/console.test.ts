@@ -65,9 +65,9 @@ test.each([
   expect([err, code]).toEqual([[expect.stringContaining(refusal)], 1]);
 });
 
-test('an expression is of whole names, and cannot close a bracket that it has not opened', () => {
-  expect(['a', 'b', 'ab'].filter(name => wholly('(a)|(b)').test(name))).toEqual(['a', 'b']);
-  expect(() => wholly('a)|(b')).toThrow('a)|(b is an invalid regex.');
+test('an expression is of whole names, and cannot close a bracket that it has not opened', async () => {
+  expect(['a', 'b', 'ab'].filter((await wholly('(a)|(b)')).test)).toEqual(['a', 'b']);
+  await expect(wholly('a)|(b')).rejects.toThrow('a)|(b is an invalid regex.');
 });
 
 describe('completion', () => {

@@ -54,7 +54,7 @@ export async function topicsLike(
   hasInternal = true,
 ): Promise<TopicMetadata[]> {
   const { topics } = await metadata(asking);
-  const pattern = like === undefined ? /^/ : wholly(like);
+  const pattern = like === undefined ? /^/ : await wholly(like);
   return topics
     .filter(({ name, isInternal }) => name !== null && (hasInternal || !isInternal) && pattern.test(name))
     .sort((one, other) => (one.name! < other.name! ? -1 : 1));

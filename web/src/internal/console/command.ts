@@ -9,6 +9,8 @@ export type Note =
   | 'unknown'
   | 'absent'
   | 'misused'
+  | 'expression-unsupported'
+  | 'expression-costly'
   | 'commands'
   | 'next'
   | 'left-out'

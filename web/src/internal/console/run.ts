@@ -10,6 +10,7 @@ import { offsets } from './commands/offsets.js';
 import { producer } from './commands/producer.js';
 import { quorum } from './commands/quorum.js';
 import { topics } from './commands/topics.js';
+import { Unmatchable } from './expression.js';
 import { Absent } from './flags.js';
 import { Misused } from './thrown.js';
 import { Thrown } from '../wire/errors.js';
@@ -67,6 +68,7 @@ export async function run([name = '', ...words]: readonly string[], around: Arou
 function failed(error: unknown, { name }: Command, { err, note, signal }: Around): number {
   if (signal.aborted) return INTERRUPTED;
   if (error instanceof Absent) note('absent', error.message);
+  else if (error instanceof Unmatchable) note(error.why, error.message);
   else {
     err(error instanceof Thrown || error instanceof Misused ? error.message : String(error));
     if (error instanceof Misused || !(error instanceof Thrown) || error.exception.startsWith('joptsimple.'))

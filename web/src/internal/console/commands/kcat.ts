@@ -3,7 +3,7 @@
 import type { Consumer, Place } from '../../../public/client/consumer.js';
 import { configsOf, EARLIEST, LATEST, metadata, offsetsAt, type TopicPartition } from '../cluster.js';
 import type { Around, Command } from '../command.js';
-import { Expression } from '../expression.js';
+import { expressionOf } from '../expression.js';
 import { Absent } from '../flags.js';
 import { propertiesOf } from '../properties.js';
 import { readAll } from '../reading.js';
@@ -114,12 +114,13 @@ async function join(given: Lettered, around: Around): Promise<number> {
 async function topicsOf(names: readonly string[], { asking }: Around): Promise<string[]> {
   const isExpression = (name: string) => name.startsWith('^');
   const known = names.some(isExpression) ? (await metadata(asking)).topics.flatMap(({ name }) => name ?? []) : [];
-  const effort = { steps: 0 };
-  return names.flatMap(name => {
+  const effort = { millis: 0 };
+  const found = names.map(async name => {
     if (!isExpression(name)) return name;
-    const expression = new Expression(name, 'any part', effort);
+    const expression = await expressionOf(name, 'any part', effort);
     return known.filter(topic => expression.test(topic));
   });
+  return (await Promise.all(found)).flat();
 }
 
 async function read(reader: Consumer, given: Lettered, around: Around): Promise<number> {

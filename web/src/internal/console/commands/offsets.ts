@@ -26,6 +26,8 @@ const PLACES: Record<string, bigint> = {
   'earliest-pending-upload': -6n,
 };
 
+type Filter = (each: TopicPartition) => boolean;
+
 export const offsets: Command = {
   name: 'kafka-get-offsets',
   flags: FLAGS,
@@ -33,7 +35,7 @@ export const offsets: Command = {
     const options = parse(FLAGS, words);
     try {
       const at = timeOf(options.text('time') ?? 'latest');
-      const isMeant = filterOf(options);
+      const isMeant = await filterOf(options);
       const { topics } = await metadata(asking);
       const asked = topics
         .filter(({ isInternal }) => !isInternal || !options.has('exclude-internal-topics'))
@@ -63,17 +65,17 @@ function timeOf(given: string): bigint {
   );
 }
 
-function filterOf(options: Options<keyof typeof FLAGS>): (each: TopicPartition) => boolean {
+async function filterOf(options: Options<keyof typeof FLAGS>): Promise<Filter> {
   const rules = options.text('topic-partitions');
   if (rules !== undefined) {
     if (options.has('topic', 'partitions'))
       throw illegalArgument('--topic-partitions cannot be used with --topic or --partitions');
-    const effort = { steps: 0 };
-    const all = rules.split(',').map(rule => ruleOf(rule, effort));
+    const effort = { millis: 0 };
+    const all = await Promise.all(rules.split(',').map(rule => ruleOf(rule, effort)));
     return each => all.some(rule => rule(each));
   }
   const like = options.text('topic');
-  const pattern = like === undefined ? /^/ : wholly(like);
+  const pattern = like === undefined ? /^/ : await wholly(like);
   const partitions = options.text('partitions')?.split(',');
   if (partitions?.some(partition => !/^\d+$/.test(partition)))
     throw illegalArgument(
@@ -83,11 +85,11 @@ function filterOf(options: Options<keyof typeof FLAGS>): (each: TopicPartition) 
 }
 
 /** `topic:1`, `topic:0-3` without the 3, `topic:5-`, `topic:-3`, or just `topic`. */
-function ruleOf(rule: string, effort: Effort): (each: TopicPartition) => boolean {
+async function ruleOf(rule: string, effort: Effort): Promise<Filter> {
   const parts = /^([^:,]*)(?::(?:([0-9]*)|(?:([0-9]*)-([0-9]*))))?$/.exec(rule);
   if (!parts) throw illegalArgument(`Invalid rule specification: ${rule}`);
   const [, topic, only, from, to] = parts;
-  const pattern = topic ? wholly(topic, effort) : /^/;
+  const pattern = topic ? await wholly(topic, effort) : /^/;
   return ({ topic, partition }) =>
     pattern.test(topic) &&
     (only ? partition === Number(only) : partition >= Number(from ?? 0) && partition < Number(to || Infinity));

@@ -25,6 +25,10 @@ export const consoleEn = {
   'console.note.next': 'This comes next, once Ctrl+C or “Stop” has ended what runs: {about}',
   'console.note.left-out': 'Too many lines wait already. This one will not be run: {about}',
   'console.note.absent': '{about} has no meaning in this page, or is not there yet.',
+  'console.note.expression-unsupported':
+    'Expressions here are RE2’s, so that none holds up the page: no looking ahead with (?= or (?!, no references such as \\1, no counts above 1,000. Try another way to say {about}',
+  'console.note.expression-costly':
+    'This expression is too much work for the page. Try a shorter one, or smaller counts: {about}',
   'console.note.misused': '{about} --help lists its flags.',
   'console.note.help': 'What {about} takes:',
   'console.note.version': '{about} here behaves as that of Apache Kafka 4.4. It is made anew for this page.',

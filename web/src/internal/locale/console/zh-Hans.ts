@@ -27,6 +27,9 @@ export const consoleZhHans: Record<keyof typeof consoleEn, Message> = {
   'console.note.next': '按 Ctrl+C 或“停止”结束当前命令后，接着运行：{about}',
   'console.note.left-out': '等待运行的命令太多，这一条不会运行：{about}',
   'console.note.absent': '{about} 在本页面中没有意义，或尚未实现。',
+  'console.note.expression-unsupported':
+    '为了不卡住页面，这里的正则表达式采用 RE2 语法：不支持 (?= 和 (?! 这样的先行断言、\\1 这样的反向引用，重复次数也不能超过 1,000。请换一种写法：{about}',
+  'console.note.expression-costly': '这个正则表达式的计算量太大，页面无法处理。请缩短它，或减少重复次数：{about}',
   'console.note.misused': '用 {about} --help 查看它的参数。',
   'console.note.help': '{about} 接受的参数：',
   'console.note.version': '这里的 {about} 与 Apache Kafka 4.4 中的行为一致，但是为本页面重新编写的。',
