@@ -11,12 +11,21 @@ function consumerOf(offsets: bigint[]) {
     if ('poll' in what) return { records: records.splice(0) };
     return undefined;
   };
-  const clients = { open: async () => ({ ask: answer, end: async () => {} }) } as unknown as Clients;
+  const clients = {
+    open: async () => ({ ask: answer, end: async () => {} }),
+    call: async () => ['ink', 'tea', 'toast'].map(name => ({ name })),
+  } as unknown as Clients;
   return { asked, consumer: new Consumer(clients, 'c', { groupId: 'g' }) };
 }
 
 const seeks = (asked: object[]) => asked.flatMap(what => ('seek' in what ? [what.seek] : []));
 const seekTo = (offset: bigint) => ({ partitions: [{ topic: 't', partition: 0 }], to: { offset } });
+
+test('an expression stands for the topics that match it, whoever does the matching', async () => {
+  const { asked, consumer } = consumerOf([]);
+  await consumer.subscribe({ topics: ['paper', /^te/, { test: name => name.endsWith('k') }] });
+  expect(asked).toEqual([{ subscribe: { topics: ['paper', 'tea', 'ink'] } }]);
+});
 
 test('what a run was not done with when it stopped is read again', async () => {
   const { asked, consumer } = consumerOf([5n, 6n, 7n]);

@@ -81,16 +81,18 @@ export class Consumer implements AsyncDisposable {
   }
 
   /**
-   * In place of what it was subscribed to. An expression stands for the topics that match it now. `fromBeginning`, which only
-   * counts before it has connected, is 'auto.offset.reset=earliest'.
+   * In place of what it was subscribed to. An expression stands for the topics that match it now: a RegExp, or
+   * whatever else has its `test`. `fromBeginning`, which only counts before it has connected, is 'auto.offset.reset=earliest'.
    */
-  async subscribe(to: { topics: (string | RegExp)[]; fromBeginning?: boolean } & Rebalance): Promise<void> {
+  async subscribe(
+    to: { topics: (string | Pick<RegExp, 'test'>)[]; fromBeginning?: boolean } & Rebalance,
+  ): Promise<void> {
     const { topics, fromBeginning, ...rebalance } = to;
     if (fromBeginning !== undefined) this.#config['auto.offset.reset'] = fromBeginning ? 'earliest' : 'latest';
-    const known = topics.some(topic => topic instanceof RegExp)
+    const known = topics.some(topic => typeof topic !== 'string')
       ? ((await this.#clients.call('topics', [])) as Topic[]).map(({ name }) => name)
       : [];
-    const names = topics.flatMap(topic => (topic instanceof RegExp ? known.filter(name => topic.test(name)) : topic));
+    const names = topics.flatMap(topic => (typeof topic === 'string' ? topic : known.filter(name => topic.test(name))));
     this.#rebalance = rebalance;
     await this.#ask({ subscribe: { topics: [...new Set(names)] } });
   }

@@ -5,8 +5,9 @@
  */
 
 import type { Received } from '../../../public/client/consumer.js';
-import { configsOf, metadata, topicsLike } from '../cluster.js';
+import { configsOf, metadata } from '../cluster.js';
 import { logged, type Around, type Command } from '../command.js';
+import { wholly } from '../expression.js';
 import { Absent, COMMON, parse, type Flags, type Options } from '../flags.js';
 import { propertiesOf } from '../properties.js';
 import { readAll, textOf } from '../reading.js';
@@ -71,8 +72,7 @@ export const consumer: Command = {
       } else {
         await tellMissing(options, `[Consumer clientId=${clientId}, groupId=${groupId}]`, around);
         const include = options.text('include');
-        const like = include === undefined ? undefined : await topicsLike(around.asking, include);
-        await reader.subscribe({ topics: like?.map(({ name }) => name!) ?? [options.text('topic')!] });
+        await reader.subscribe({ topics: [include === undefined ? options.text('topic')! : await wholly(include)] });
       }
       const most = options.number('max-messages');
       const until = {

@@ -3,7 +3,7 @@
 import type { Consumer, Place } from '../../../public/client/consumer.js';
 import { configsOf, EARLIEST, LATEST, metadata, offsetsAt, type TopicPartition } from '../cluster.js';
 import type { Around, Command } from '../command.js';
-import { expressionOf } from '../expression.js';
+import { expressionOf, type Expression } from '../expression.js';
 import { Absent } from '../flags.js';
 import { propertiesOf } from '../properties.js';
 import { readAll } from '../reading.js';
@@ -103,7 +103,7 @@ async function join(given: Lettered, around: Around): Promise<number> {
     given.has('q') ? undefined : err(`% Group ${given.text('G')} rebalanced: ${what}: ${names(partitions)}`);
   if (!given.has('q')) err('% Waiting for group rebalance');
   await reader.subscribe({
-    topics: await topicsOf(given.rest, around),
+    topics: await topicsOf(given.rest),
     assigned: told('assigned'),
     revoked: told('revoked'),
   });
@@ -111,16 +111,9 @@ async function join(given: Lettered, around: Around): Promise<number> {
 }
 
 /** A name that begins with ^ is an expression. */
-async function topicsOf(names: readonly string[], { asking }: Around): Promise<string[]> {
-  const isExpression = (name: string) => name.startsWith('^');
-  const known = names.some(isExpression) ? (await metadata(asking)).topics.flatMap(({ name }) => name ?? []) : [];
+function topicsOf(names: readonly string[]): Promise<(string | Expression)[]> {
   const effort = { millis: 0 };
-  const found = names.map(async name => {
-    if (!isExpression(name)) return name;
-    const expression = await expressionOf(name, 'any part', effort);
-    return known.filter(topic => expression.test(topic));
-  });
-  return (await Promise.all(found)).flat();
+  return Promise.all(names.map(name => (name.startsWith('^') ? expressionOf(name, 'any part', effort) : name)));
 }
 
 async function read(reader: Consumer, given: Lettered, around: Around): Promise<number> {
