@@ -8,7 +8,7 @@
 import { Changing } from './changing.js';
 import type { RunningCluster } from './cluster.js';
 import { emptyModel, ended, fold, together, type Model } from './model.js';
-import { spokesman } from './quorum.js';
+import { spokesman, standstillOf } from './quorum.js';
 import type { BrokerStanding, MetadataRecord, Status, Topic, Trace } from '../public/types.js';
 
 const TRACE_EVERY = 200;
@@ -63,6 +63,12 @@ export class Live extends Changing {
 
   modelOf(broker: number): Model | undefined {
     return this.#models.get(broker);
+  }
+
+  /** The cluster in a word. A log dir that fails comes before the controller, which it may have cost. */
+  get state(): 'running' | 'down' | 'no-controller' | 'read-only' | 'offline' {
+    const [standstill, logDir] = [standstillOf(this.standings), this.status?.state ?? 'online'];
+    return standstill === 'down' || logDir === 'online' ? (standstill ?? 'running') : logDir;
   }
 
   get isHeld(): boolean {

@@ -25,6 +25,18 @@ export function controllerOf(members: readonly Member[]): number | undefined {
   return members.find(({ state, quorum }) => state !== 'down' && quorum?.isController)?.id;
 }
 
+/** Why nothing is decided in a cluster; undefined: it is, or nothing is known of it yet. */
+export function standstillOf(members: readonly Member[]): 'down' | 'no-controller' | undefined {
+  if (members.length > 0 && members.every(({ state }) => state === 'down' || state === 'paused')) return 'down';
+  const isUndecided = members.some(({ quorum }) => quorum) && controllerOf(members.filter(answers)) === undefined;
+  return isUndecided ? 'no-controller' : undefined;
+}
+
+/** Of one that is paused, or opens again, only its last word is known. */
+function answers({ state }: Member): boolean {
+  return state === 'serving' || state === 'stopping';
+}
+
 /** What the metadata log says of a broker, in a word; undefined: nothing. */
 export function registrationOf(members: readonly Member[], id: number): 'active' | 'fenced' | 'leaving' | undefined {
   const known = spokesman(members)?.quorum?.registered.find(broker => broker.id === id);

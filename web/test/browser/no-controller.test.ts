@@ -31,6 +31,7 @@ test('without a controller the list follows the brokers that go, and says what d
   await tab.look(`await ottla.cluster.killBroker(2)`);
   await offsets('≥\u00a01');
   await tab.has('.topics .banner', 'no active controller');
+  expect(await tab.text('.cluster-state .strong')).toBe('No controller');
   expect(await violations(tab)).toEqual([]);
   await tab.screenshot('no-controller');
 });
@@ -38,8 +39,12 @@ test('without a controller the list follows the brokers that go, and says what d
 test('without any broker the list says that it is old, and is new when they are back', async () => {
   await tab.look(`await ottla.cluster.killBroker(3)`);
   await tab.has('.topics .banner', 'No broker runs');
+  await tab.show('storage');
+  await tab.has('#storage-state', 'No broker runs');
+  await tab.show('topics');
   await tab.look(`await Promise.all([1, 2, 3].map(id => ottla.cluster.startBroker(id)))`);
   await offsets('3');
   await tab.until('no word of it', `return !root.querySelector('.topics .banner')`);
+  await tab.has('.cluster-state', 'Cluster running');
   expect(tab.errors).toEqual([]);
 });

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { controllerOf, registrationOf, spokesman, windowOf } from '../../src/internal/quorum.js';
+import { controllerOf, registrationOf, spokesman, standstillOf, windowOf } from '../../src/internal/quorum.js';
 import { metadataWords } from '../../src/internal/metadata-words.js';
 import { FakeQuorum } from '../fake-quorum.js';
 
@@ -11,6 +11,24 @@ test('the leader of the latest epoch speaks for all, and whoever is down for nob
   expect([spokesman(members)?.id, controllerOf(members)]).toEqual([2, 2]);
   expect([1, 2, 3].map(id => registrationOf(members, id))).toEqual(['fenced', 'active', 'active']);
   expect(spokesman([{ id: 1, state: 'serving' }])).toBeUndefined();
+});
+
+test.each([
+  [['serving', 'serving', 'down'], undefined],
+  [['stopping', 'serving', 'serving'], undefined],
+  // Of these two their last word is known, and was that they decide.
+  [['paused', 'serving', 'serving'], 'no-controller'],
+  [['opening', 'down', 'down'], 'no-controller'],
+  [['down', 'serving', 'down'], 'no-controller'],
+  [['paused', 'down', 'down'], 'down'],
+  [[], undefined],
+] as const)('brokers that are %j, of which the first was controller, stand still as %s', (states, standstill) => {
+  const standings = new FakeQuorum().standings([]);
+  expect(standstillOf(states.map((state, at) => ({ ...standings[at]!, state })))).toBe(standstill);
+});
+
+test('a broker on its own misses no controller', () => {
+  expect(standstillOf([{ id: 1, state: 'serving' }])).toBeUndefined();
 });
 
 test('a strip shows the end of the furthest log', () => {

@@ -70,6 +70,7 @@ export const en = {
   'state.starting': 'Starting',
   'state.running': 'Cluster running',
   'state.down': 'No broker runs',
+  'state.no-controller': 'No controller',
   'state.in-use': 'Open in another tab',
   'state.failed': 'Not started',
   'state.ended': 'Cluster stopped',

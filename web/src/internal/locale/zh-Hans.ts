@@ -63,6 +63,7 @@ export const zhHans: Catalogue = {
   'state.starting': '正在启动',
   'state.running': '集群运行中',
   'state.down': '没有 Broker 在运行',
+  'state.no-controller': '没有控制器',
   'state.in-use': '已在另一个标签页打开',
   'state.failed': '未能启动',
   'state.ended': '集群已停止',

@@ -10,9 +10,7 @@ const UNNAMED = 'default';
 export class ClusterState extends Screen {
   override render() {
     const { life, live } = this.session;
-    const logDir = live.status?.state ?? 'online';
-    const isDown = live.standings.length > 0 && live.standings.every(({ state }) => state === 'down');
-    const tone = life.at !== 'running' ? life.at : isDown ? 'down' : logDir === 'online' ? 'running' : logDir;
+    const tone = life.at === 'running' ? live.state : life.at;
     const facts =
       life.at === 'running'
         ? html`${life.cluster.name === UNNAMED ? '' : html`<span class="fact">${life.cluster.name}</span>`}

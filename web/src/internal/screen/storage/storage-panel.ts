@@ -84,7 +84,7 @@ export class StoragePanel extends Screen {
       ${
         status
           ? html`<dt>${text('storage.state')}</dt>
-            <dd>${text(`state.${status.state === 'online' ? 'running' : status.state}`)}</dd>`
+            <dd id="storage-state">${text(`state.${this.session.live.state}`)}</dd>`
           : nothing
       }
     </dl>`;

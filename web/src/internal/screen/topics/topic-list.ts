@@ -5,7 +5,7 @@ import type { BrokerStanding, Topic } from '../../../public/types.js';
 import { number, size } from '../../format.js';
 import { isKnown } from '../../known.js';
 import { text } from '../../locale.js';
-import { controllerOf } from '../../quorum.js';
+import { standstillOf } from '../../quorum.js';
 import { shownText } from '../fragments.js';
 import { Screen } from '../screen.js';
 import { addressOf } from '../screens.js';
@@ -108,8 +108,7 @@ export class TopicList extends Screen {
 
 /** Brokers go on naming leaders that have died, as Kafka's do: only a controller chooses others. */
 function standstill(standings: readonly BrokerStanding[]) {
-  const isDown = standings.length > 0 && standings.every(({ state }) => state === 'down');
-  const isUndecided = standings.some(({ quorum }) => quorum) && controllerOf(standings) === undefined;
-  if (!isDown && !isUndecided) return nothing;
-  return html`<p class="banner">${text(isDown ? 'topics.no-broker' : 'topics.no-controller')}</p>`;
+  const why = standstillOf(standings);
+  if (!why) return nothing;
+  return html`<p class="banner">${text(why === 'down' ? 'topics.no-broker' : 'topics.no-controller')}</p>`;
 }
