@@ -32,6 +32,11 @@ export function standstillOf(members: readonly Member[]): 'down' | 'no-controlle
   return isUndecided ? 'no-controller' : undefined;
 }
 
+/** Whatever is asked of such a cluster waits for a broker until its time is up. One that starts alone waits for a quorum itself. */
+export function isUnserved(members: readonly Member[]): boolean {
+  return members.length > 0 && !members.some(answers);
+}
+
 /** Of one that is paused, or opens again, only its last word is known. */
 function answers({ state }: Member): boolean {
   return state === 'serving' || state === 'stopping';

@@ -16,6 +16,7 @@ import { failureOf, type Failure } from './failure.js';
 import { Live } from './live.js';
 import { Notices } from './notices.js';
 import { PointerSource } from './pointer.js';
+import { isUnserved } from './quorum.js';
 import type { ReadRecord, RecordPlace } from './reader.js';
 import type { ClusterOptions, Ended, Topic } from '../public/types.js';
 
@@ -115,8 +116,9 @@ export class Session extends Changing {
   async open(topic: string, record?: RecordPlace): Promise<void> {
     const wanted = (this.#wanted = { topic, record });
     this.changed();
-    // The list may be older than the topic, and than the record.
-    if (this.cluster && (record || !this.#has(topic))) await this.live.lookAtTopics().catch(() => {});
+    // The list may be older than the topic, and than the record. Without a broker there is no newer one.
+    const isWorthAsking = (record || !this.#has(topic)) && !isUnserved(this.live.standings);
+    if (this.cluster && isWorthAsking) await this.live.lookAtTopics().catch(() => {});
     if (this.#wanted === wanted) this.#selectWanted();
   }
 

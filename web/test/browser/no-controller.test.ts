@@ -42,9 +42,15 @@ test('without any broker the list says that it is old, and is new when they are 
   await tab.show('storage');
   await tab.has('#storage-state', 'No broker runs');
   await tab.show('topics');
-  await tab.look(`await Promise.all([1, 2, 3].map(id => ottla.cluster.startBroker(id)))`);
+  await tab.show('configs');
+  await tab.has('#unserved', 'gives up after 30 seconds');
+  expect(await violations(tab)).toEqual([]);
+  await tab.screenshot('no-broker');
+  await tab.click('#unserved a');
+  for (const id of [1, 2, 3]) await tab.click(`#member-${id} .primary`);
+  await tab.show('topics');
   await offsets('3');
-  await tab.until('no word of it', `return !root.querySelector('.topics .banner')`);
+  await tab.until('no word of it', `return !root.querySelector('.topics .banner, #unserved')`);
   await tab.has('.cluster-state', 'Cluster running');
   expect(tab.errors).toEqual([]);
 });

@@ -156,3 +156,13 @@ test('what is kept of the output is bounded', async () => {
   expect(opened.said.entries).toHaveLength(500);
   expect(Math.max(...opened.said.entries.map(({ text }) => text.length))).toBe(10_001);
 });
+
+test('the Tab key does not wait for names while no broker serves', async () => {
+  const cluster = new FakeCluster() as RunningCluster;
+  await cluster.createTopic({ name: 'tea' });
+  const names = new Shell(cluster).names();
+  expect(await names.topic()).toEqual(['tea']);
+  for (const id of [1, 2, 3]) await cluster.killBroker(id);
+  cluster.topics = cluster.connect = () => new Promise<never>(() => {});
+  expect(await Promise.all([names.topic(), names.config(), names.group()])).toEqual([[], [], []]);
+});

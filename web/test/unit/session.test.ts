@@ -191,3 +191,15 @@ test('the topic that an address names is selected once the cluster runs, and sai
   await early.start();
   expect(early.topic).toBeUndefined();
 });
+
+test('an address does not wait for the topics while no broker serves', async () => {
+  const { session } = await started();
+  const cluster = session.cluster!;
+  for (const name of ['a', 'b']) await cluster.createTopic({ name });
+  await session.live.lookAtTopics();
+  for (const id of [1, 2, 3]) await cluster.killBroker(id);
+  await vi.waitFor(() => expect(session.live.state).toBe('down'), 3_000);
+  cluster.topics = () => new Promise(() => {});
+  await session.open('b', { partition: 0, offset: 0n });
+  expect(session.selected).toBe('b');
+});

@@ -2,6 +2,7 @@
 
 import { Changing } from '../changing.js';
 import type { RunningCluster } from '../cluster.js';
+import { isUnserved } from '../quorum.js';
 import { Scrollback } from '../scrollback.js';
 import type { Around, Note } from './command.js';
 import { listed } from './commands/groups/seen.js';
@@ -78,7 +79,10 @@ export class Shell extends Changing {
   /** What may be proposed, as it is now. */
   names(): Names {
     const { cluster } = this;
-    const topics = async () => (await cluster.topics().catch(() => [])).map(({ name }) => name);
+    // Proposals that come after half a minute are none.
+    const isInVain = () => cluster.standings().then(isUnserved, () => true);
+    const topics = async () =>
+      ((await isInVain()) ? [] : await cluster.topics().catch(() => [])).map(({ name }) => name);
     return {
       topic: topics,
       broker: () => Array.from({ length: cluster.brokers }, (_, at) => String(at + 1)),
@@ -88,6 +92,7 @@ export class Shell extends Changing {
         return configs.map(({ name }) => `${name}=`);
       },
       group: async () => {
+        if (await isInVain()) return [];
         const asking = new Asking(cluster);
         try {
           return (await listed(asking)).map(({ id }) => id).sort();

@@ -30,6 +30,8 @@ export const en = {
   'screens.clients': 'Clients',
   'screens.page': 'This page',
   'screen.no-topic': 'There is no topic yet.',
+  'screen.unserved': 'No broker serves. Whatever asks the cluster waits for one, and gives up after 30 seconds.',
+  'screen.to-brokers': 'Start brokers on the Cluster screen',
   'screen.make-topic': 'Make the first one',
   'screen.recording': 'Stop recording my movements',
   'screen.failed': 'This screen could not be loaded. Load the page again; the cluster is kept.',

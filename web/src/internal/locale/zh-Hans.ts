@@ -25,6 +25,8 @@ export const zhHans: Catalogue = {
   'screens.clients': '客户端',
   'screens.page': '本页',
   'screen.no-topic': '还没有主题。',
+  'screen.unserved': '没有 Broker 在服务。发给集群的请求会等待 Broker 恢复，30 秒后放弃。',
+  'screen.to-brokers': '到“集群”页面启动 Broker',
   'screen.make-topic': '创建第一个',
   'screen.recording': '停止记录我的移动',
   'screen.failed': '这个页面无法加载。请重新加载网页；集群会保留。',

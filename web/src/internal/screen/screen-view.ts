@@ -4,6 +4,7 @@ import { html, nothing } from 'lit';
 import type { Changing } from '../changing.js';
 import { failureOf, type Failure } from '../failure.js';
 import { addWords, text } from '../locale.js';
+import { isUnserved } from '../quorum.js';
 import { defineElements } from './define.js';
 import { coming, didNotCome } from './fragments.js';
 import { Screen } from './screen.js';
@@ -31,7 +32,7 @@ export class ScreenView extends Screen {
         <h2 id="screen-title" tabindex="-1">${text(`screen.${this.at}`)}</h2>
         ${screenOf(this.at).topic === 'beside' ? this.#topics() : nothing}
         <p class="quiet-words">${text(`screen.${this.at}.about`)}</p>
-        ${this.#recording()}
+        ${this.#recording()} ${this.#unserved()}
       </header>
       ${this.#body()}
     </div>`;
@@ -64,6 +65,15 @@ export class ScreenView extends Screen {
     return html`<button class="small" id="recording" @click=${() => movements.stop()}>
       <span aria-hidden="true">❙❙</span> ${text('screen.recording')}
     </button>`;
+  }
+
+  /** Why a screen waits. The Cluster screen shows it by itself, and its buttons are to stay where they are. */
+  #unserved() {
+    const { live, topic } = this.session;
+    if (!isUnserved(live.standings) || this.at === 'cluster') return nothing;
+    return html`<p class="banner" id="unserved" role="note">
+      ${text('screen.unserved')} <a href=${addressOf('cluster', topic)}>${text('screen.to-brokers')}</a>
+    </p>`;
   }
 
   #body() {
