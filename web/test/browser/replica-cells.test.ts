@@ -86,6 +86,11 @@ test('a broker that is down takes no partition out of the drawing, and brings in
   await holds(0, ['old', 'older']);
   await tab.look('await ottla.cluster.killBroker(2)');
   await tab.has('#member-2 .badge', 'fenced');
+  // What was read of it is forgotten with the screen.
+  await tab.show('quorum');
+  await tab.show('cluster');
+  await tab.has('[data-broker="2"] .last .value', 'unknown');
+  await tab.has('[data-broker="1"] .last .value', 'older');
   await tab.choose('#topic', 'single');
   await tab.has('.replicas tbody', 'Copies on brokers 2;');
   await rows(3);

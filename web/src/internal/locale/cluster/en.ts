@@ -9,6 +9,7 @@ export const clusterEn = {
   'cluster.held.commit': 'COMMIT marker',
   'cluster.held.abort': 'ABORT marker',
   'cluster.held.compressed': 'compressed',
+  'cluster.held.unknown': 'unknown',
   'cluster.held.compacted': 'compacted away',
   'cluster.why.partition': 'Why is {partition} as it is?',
   'cluster.unheard': 'hears nothing of {brokers}',

@@ -10,6 +10,7 @@ export const clusterZhHans: Record<keyof typeof clusterEn, Message> = {
   'cluster.held.commit': 'COMMIT 标记',
   'cluster.held.abort': 'ABORT 标记',
   'cluster.held.compressed': '已压缩',
+  'cluster.held.unknown': '内容未知',
   'cluster.held.compacted': '压实时已删',
   'cluster.why.partition': '{partition} 为什么是这样？',
   'cluster.unheard': '收不到 {brokers} 的消息',

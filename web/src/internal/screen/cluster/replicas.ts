@@ -158,6 +158,6 @@ function cell(
       }
     </p>
     ${replica && (!values || range.to - range.from > LAST) ? strip(range, replica, addressOf) : nothing}
-    ${replica && values && addressOf ? lastRecords(last, replica, values, addressOf, host.state === 'down' ? '' : '…') : nothing}
+    ${replica && values && addressOf ? lastRecords(last, replica, values, addressOf, host.state === 'down') : nothing}
   </td>`;
 }

@@ -75,13 +75,13 @@ export function lastOffsets({ from, to }: Range): number[] {
   return Array.from({ length: Math.min(LAST, to - from) }, (_, index) => Math.max(from, to - LAST) + index);
 }
 
-/** Records with what they hold: an empty place is one that this replica lacks. `unread`: of one whose content is not known. */
+/** Records with what they hold: an empty place is one that this replica lacks. `isDown`: what is not read yet will not be. */
 export function lastRecords(
   offsets: readonly number[],
   ends: Ends,
   values: ReadonlyMap<number, Held>,
   addressOf: AddressOf,
-  unread: string,
+  isDown: boolean,
 ): TemplateResult {
   return html`<ol class="last">
     ${offsets.map(offset => {
@@ -94,7 +94,7 @@ export function lastRecords(
           ${
             state === 'open'
               ? html`<span class="quiet-words">${text('metadata.open')}</span>`
-              : html`<span class="value">${value === undefined ? unread : heldWords(value)}</span>`
+              : html`<span class="value">${value !== undefined ? heldWords(value) : isDown ? heldWords('unknown') : '…'}</span>`
           }
         </a>
       </li>`;
@@ -102,7 +102,7 @@ export function lastRecords(
   </ol>`;
 }
 
-function heldWords(held: Held): TemplateResult {
+function heldWords(held: Held | 'unknown'): TemplateResult {
   return typeof held === 'string'
     ? html`<span class="none">${text(`cluster.held.${held}`)}</span>`
     : content(held, VALUE_MAX);
