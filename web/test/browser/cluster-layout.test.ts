@@ -30,6 +30,16 @@ test('an offset is at one height on all brokers, though followers have more to s
   expect(new Set(await tab.look<number[]>(tops)).size).toBe(1);
 });
 
+test('on a phone, the controller’s badge is one line in Chinese, which has no blank to break at', async () => {
+  await tab.driver.resize(360, 780);
+  const isOneLine = `const badge = root.querySelector('.member .badge');
+    return badge.clientHeight < 2 * parseFloat(getComputedStyle(badge).fontSize) && badge.offsetWidth <= badge.parentElement.clientWidth;`;
+  await tab.choose('#language', 'zh-Hans');
+  await tab.has('.member .badge', '活动控制器');
+  expect(await tab.look(isOneLine)).toBe(true);
+  await tab.choose('#language', 'en');
+});
+
 test('on a phone, that a record is not committed fits its cell', async () => {
   await tab.driver.resize(360, 780);
   await show('narrow');
