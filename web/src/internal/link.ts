@@ -5,14 +5,16 @@
  * Links come from strangers: every length is bounded before it is believed, and a link that is not whole is refused whole.
  */
 
-/** Bytes of a text, in a link or a file. */
-export const TEXT_BYTES_MAX = 64 * 1024;
+/** Bytes of a text in a link. */
+export const LINK_BYTES_MAX = 64 * 1024;
+/** As many as the engine reads, which takes no command that would make a journal larger: what is saved can be opened. */
+export const FILE_BYTES_MAX = 2 * 1024 * 1024;
 /** Characters: deflate makes text no longer than itself and a few bytes, base64url a third longer than that. */
 const CODE_LENGTH_MAX = 90_000;
 /** Longer ones are cut by chats, mail and some servers. */
 export const LINK_LENGTH_WARNED = 8 * 1024;
 
-export type LinkProblem = 'link-version' | 'link-damaged' | 'file-damaged' | 'text-too-large';
+export type LinkProblem = 'link-version' | 'link-damaged' | 'file-damaged' | 'file-too-large' | 'text-too-large';
 
 /** A link or file that cannot be read, and why. `code` is looked up in the catalogue. */
 export class LinkError extends Error {
@@ -39,7 +41,7 @@ export async function readLink(hash: string): Promise<string | undefined> {
 /** The hash for a text. Rejects with a `LinkError` if the text is too large for anybody to read back. */
 export async function writeLink(text: string): Promise<string> {
   const bytes = new TextEncoder().encode(text);
-  if (bytes.length > TEXT_BYTES_MAX) throw new LinkError('text-too-large');
+  if (bytes.length > LINK_BYTES_MAX) throw new LinkError('text-too-large');
   const deflating = new Blob([bytes]).stream().pipeThrough(new CompressionStream('deflate-raw'));
   const deflated = new Uint8Array(await new Response(deflating).arrayBuffer());
   let binary = '';
@@ -49,7 +51,6 @@ export async function writeLink(text: string): Promise<string> {
 
 /** UTF-8 as it should be, of a file or a link; `damaged` says which of them is refused. */
 export function textOf(bytes: Uint8Array, damaged: 'link-damaged' | 'file-damaged'): string {
-  if (bytes.length > TEXT_BYTES_MAX) throw new LinkError('text-too-large');
   try {
     return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes);
   } catch {
@@ -71,13 +72,13 @@ function bytesOf(code: string): Uint8Array<ArrayBuffer> {
 /** Stops as soon as there is more than a text may be: a small link can unpack to gigabytes. */
 async function inflated(deflated: Uint8Array<ArrayBuffer>): Promise<Uint8Array> {
   const reader = new Blob([deflated]).stream().pipeThrough(new DecompressionStream('deflate-raw')).getReader();
-  const bytes = new Uint8Array(TEXT_BYTES_MAX);
+  const bytes = new Uint8Array(LINK_BYTES_MAX);
   let length = 0;
   try {
     for (;;) {
       const { done, value } = await reader.read();
       if (done) return bytes.subarray(0, length);
-      if (length + value.length > TEXT_BYTES_MAX) {
+      if (length + value.length > LINK_BYTES_MAX) {
         await reader.cancel();
         throw new LinkError('text-too-large');
       }

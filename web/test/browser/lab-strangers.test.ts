@@ -123,7 +123,7 @@ describe.each(BROWSERS)('in %s', (browserName, start) => {
             .map(line => plainText(line))
             .join('\n'),
         );
-      else expect(refused).toMatch(/Line \d+: \S|This file is damaged|larger than 64 KiB/);
+      else expect(refused).toMatch(/Line \d+: \S|This file is damaged|larger than 2 MiB/);
       seen[refused === undefined ? 'opened' : 'refused']++;
     }
     expect(Math.min(seen.opened, seen.refused)).toBeGreaterThan(2);

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, describe, expect, test } from 'vitest';
 import { BREAKAGES } from '../../src/internal/lab/commands.js';
-import { writeLink } from '../../src/internal/link.js';
+import { LINK_BYTES_MAX, writeLink } from '../../src/internal/link.js';
 import { violations } from './drive/axe.js';
 import { PAGE } from './drive/built.js';
 import { BROWSERS } from './drive/browsers.js';
@@ -127,6 +127,28 @@ describe.each(BROWSERS)('in %s', (_, start) => {
       expect(await end()).toEqual(there);
       expect(await tab.look(`return root.querySelectorAll('[data-note]').length`)).toBe(0);
     }
+  });
+
+  test('a journal that is too large for a link is saved, and opens again', async () => {
+    const lines = Array.from({ length: 700 }, (_, at) => `at 1s produce orders k ${String(at).padEnd(100, 'v')}`);
+    await openSeed('1');
+    await tab.click('#writing summary');
+    await tab.look(`root.querySelector('#writing textarea').value = of`, `ottla 1\nseed 43\n${lines.join('\n')}\n`);
+    await tab.click('#writing button');
+    await tab.has('.lab-state', 'Seed 43');
+    await goTo('0.5', '0.500000 s');
+    const there = await end();
+    await tab.click('#link');
+    await tab.has('.notice', 'larger than 64 KiB');
+    await tab.click('#save');
+    const file = await saved(site.browser, 'ottla-seed-43.txt');
+    expect(readFileSync(file).length).toBeGreaterThan(LINK_BYTES_MAX);
+    await openSeed('1');
+    await tab.driver.upload('#lab-file', file);
+    await tab.has('.lab-state', 'Seed 43');
+    await tab.has('#script-cut');
+    await goTo('0.5', '0.500000 s');
+    expect([await end(), await tab.look('return location.hash')]).toEqual([there, '#lab']);
   });
 
   test('every button breaks something that the engine knows', async () => {

@@ -41,15 +41,6 @@ const now = () => tab.look<string>(`return root.querySelector('#now').textConten
 const at = (moment: string) => tab.has('#now', moment);
 const spoken = (words: string) => tab.has('#live-region', words);
 
-test('a journal that is too large to be opened again is saved with a word of that', async () => {
-  await openSeed('5');
-  // Half as many characters as bytes.
-  await tab.look(`labDoor.opened[0].journal = async () => 'é'.repeat(32 * 1024) + '\\n'`);
-  await tab.click('#save');
-  await tab.has('.notice', 'Journal saved');
-  expect(await tab.text('.notice')).toContain('cannot be opened here again');
-});
-
 describe('the two homes', () => {
   test('a link to a world starts no live cluster; going to the live home does, and the way back keeps the world', async () => {
     await openLab(await writeLink('ottla 1\nseed 42\n'));

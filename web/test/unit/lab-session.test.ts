@@ -99,7 +99,7 @@ test('what cannot be opened says why, once, and leaves open what was', async () 
   const cases: [string, () => Promise<void>, string | undefined][] = [
     ['link-damaged', () => lab.openAddress('#s=1.AAAA'), undefined],
     ['link-version', () => lab.openAddress('#s=2.AAAA'), undefined],
-    ['text-too-large', () => lab.openFile(new Blob(['x'.repeat(70_000)])), undefined],
+    ['file-too-large', () => lab.openFile(new Blob(['x'.repeat((2 << 20) + 1)])), undefined],
     ['file-damaged', () => lab.openFile(new Blob([Uint8Array.of(0xff, 0xfe, 0x00)])), undefined],
     ['bad-scenario', () => lab.openText('ottla 2\nseed 1\n'), 'line 1: version 2'],
     ['bad-scenario', () => lab.openText('ottla 1\nseed 1\nkilt 1\n'), 'line 3: nobody knows how to `kilt`'],

@@ -1,6 +1,14 @@
+import { readFileSync } from 'node:fs';
 import { deflateRawSync } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
-import { LinkError, LINK_LENGTH_WARNED, readLink, TEXT_BYTES_MAX, writeLink } from '../../src/internal/link.js';
+import {
+  FILE_BYTES_MAX,
+  LinkError,
+  LINK_LENGTH_WARNED,
+  readLink,
+  LINK_BYTES_MAX,
+  writeLink,
+} from '../../src/internal/link.js';
 
 const JOURNAL = `ottla 1
 build 0.1.0
@@ -54,14 +62,14 @@ describe('a text', () => {
 
   test('of the largest size comes back, whatever is in it', async () => {
     const next = numbers(7);
-    const noise = Array.from({ length: TEXT_BYTES_MAX }, () => String.fromCharCode(32 + next(95))).join('');
+    const noise = Array.from({ length: LINK_BYTES_MAX }, () => String.fromCharCode(32 + next(95))).join('');
     expect(await readLink(await writeLink(noise))).toBe(noise);
   });
 
   test('that is too large is refused on both sides', async () => {
-    await expect(writeLink('x'.repeat(TEXT_BYTES_MAX + 1))).rejects.toMatchObject({ code: 'text-too-large' });
-    await expect(writeLink('纸'.repeat(TEXT_BYTES_MAX / 3 + 1))).rejects.toMatchObject({ code: 'text-too-large' });
-    expect(await problem(linkOfText('x'.repeat(TEXT_BYTES_MAX + 1)))).toBe('text-too-large');
+    await expect(writeLink('x'.repeat(LINK_BYTES_MAX + 1))).rejects.toMatchObject({ code: 'text-too-large' });
+    await expect(writeLink('纸'.repeat(LINK_BYTES_MAX / 3 + 1))).rejects.toMatchObject({ code: 'text-too-large' });
+    expect(await problem(linkOfText('x'.repeat(LINK_BYTES_MAX + 1)))).toBe('text-too-large');
   });
 });
 
@@ -118,4 +126,9 @@ test('a thousand damaged links are read or refused, never anything else', async 
   }
   expect([...seen.keys()].sort()).toEqual(expect.arrayContaining(['link-damaged', 'link-version', 'none']));
   expect(seen.get('link-damaged')).toBeGreaterThan(500);
+});
+
+test('a file may be as large as the engine lets a journal become', () => {
+  const source = readFileSync(new URL('../../../core/src/world/scenario.rs', import.meta.url), 'utf8');
+  expect(source).toContain(`TEXT_BYTES_MAX: usize = ${FILE_BYTES_MAX >> 20} * 1024 * 1024;`);
 });

@@ -1,14 +1,14 @@
 /**
  * What the Lab has open: one text, and the courses of events that begin with it.
  *
- * Whatever opens a text (a link, a file, a seed, typing) ends in its link: the address always is the way back here.
+ * Whatever opens a text (a link, a file, a seed, typing) ends in its link: the address is the way back here, if a link holds the text.
  * What cannot be opened leaves open what was, and nothing takes the place of somebody's work before they have agreed.
  */
 
 import { Changing } from '../changing.js';
 import { failureOf, type Failure } from '../failure.js';
 import type { LabDoor } from '../lab.js';
-import { readLink, TEXT_BYTES_MAX, textOf, writeLink, LinkError } from '../link.js';
+import { FILE_BYTES_MAX, LINK_BYTES_MAX, readLink, textOf, writeLink, LinkError } from '../link.js';
 import { Notices } from '../notices.js';
 import { Branch } from './branch.js';
 
@@ -60,7 +60,7 @@ export class LabSession extends Changing {
 
   async openFile(file: Blob): Promise<void> {
     await this.#open(async () => {
-      if (file.size > TEXT_BYTES_MAX) throw new LinkError('text-too-large');
+      if (file.size > FILE_BYTES_MAX) throw new LinkError('file-too-large');
       return { text: textOf(new Uint8Array(await file.arrayBuffer()), 'file-damaged') };
     });
   }
@@ -181,7 +181,8 @@ export class LabSession extends Changing {
       if (written === undefined || turn !== this.#turn) return;
       // As editors on Windows save it.
       const text = written.replace(/^\ufeff/, '').replaceAll('\r\n', '\n');
-      const link = address ?? (await writeLink(text));
+      // What is too large for a link is found at the Lab's own address.
+      const link = address ?? (new Blob([text]).size > LINK_BYTES_MAX ? '#lab' : await writeLink(text));
       const branch = await Branch.of(await this.door.open(text), { number: 0 });
       if (turn !== this.#turn) return void branch.close();
       // Only here: what cannot be opened is worth no question, and commands can be given while a world opens.

@@ -35,6 +35,7 @@ export const labEn = {
   'about.snapshots': 'Snapshots',
   'about.snapshots.sum': { one: '{count}, about {size}', other: '{count}, about {size}' },
   'about.text': 'Settings and script',
+  'about.text.cut': 'This is only its beginning. “{edit}” shows all of it.',
   'about.text.label': 'The text that was opened',
   'about.edit': 'Change it and open it anew',
   'about.save': 'Save journal',
@@ -236,7 +237,7 @@ export const labEn = {
   'error.link-version': 'This link was made by a later version than this page. Nothing of it was opened.',
   'error.link-damaged': 'This link is damaged or was cut short. Nothing of it was opened.',
   'error.file-damaged': 'This file is damaged or holds no text. Nothing of it was opened.',
-  'error.journal-too-large':
-    'Journal saved, but it is larger than 64 KiB and cannot be opened here again. One that is saved at an earlier moment has fewer commands.',
-  'error.text-too-large': 'This is larger than 64 KiB, the most that a scenario or a journal may have.',
+  'error.text-too-large':
+    'This is larger than 64 KiB, the most that a link holds. A journal that is saved as a file may be larger.',
+  'error.file-too-large': 'This file is larger than 2 MiB, the most that a scenario or a journal may have.',
 } as const;

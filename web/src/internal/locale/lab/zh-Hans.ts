@@ -34,6 +34,7 @@ export const labZhHans: Record<keyof typeof labEn, Message> = {
   'about.snapshots': '快照',
   'about.snapshots.sum': { other: '{count} 个，约 {size}' },
   'about.text': '设置与脚本',
+  'about.text.cut': '这里只显示了开头。点击“{edit}”可以看到全部内容。',
   'about.text.label': '所打开的文本',
   'about.edit': '修改后重新打开',
   'about.save': '保存运行记录',
@@ -223,7 +224,6 @@ export const labZhHans: Record<keyof typeof labEn, Message> = {
   'error.link-version': '这个链接由比本页更新的版本生成，没有打开其中任何内容。',
   'error.link-damaged': '这个链接已损坏或被截断，没有打开其中任何内容。',
   'error.file-damaged': '这个文件已损坏，或者不是文本，没有打开其中任何内容。',
-  'error.journal-too-large':
-    '运行记录已保存，但它超过 64 KiB，无法在这里再次打开。回到更早的时刻再保存，其中的命令会少一些。',
-  'error.text-too-large': '内容超过 64 KiB，这是场景或运行记录的上限。',
+  'error.text-too-large': '内容超过 64 KiB，这是链接的上限。保存为文件的运行记录可以更大。',
+  'error.file-too-large': '这个文件超过 2 MiB，这是场景或运行记录的上限。',
 };

@@ -5,10 +5,13 @@ import { number, size } from '../../format.js';
 import type { Branch } from '../../lab/branch.js';
 import { moment } from '../../lab/moment.js';
 import { BRANCHES_MAX } from '../../lab/session.js';
-import { LINK_LENGTH_WARNED, TEXT_BYTES_MAX } from '../../link.js';
+import { LINK_BYTES_MAX, LINK_LENGTH_WARNED } from '../../link.js';
 import { text } from '../../locale.js';
 import { shownText } from '../fragments.js';
 import { LabScreen } from './lab-screen.js';
+
+/** Characters of a text that are drawn, anew with each step: all that a link can hold. A file may have a million lines. */
+const SHOWN_MAX = LINK_BYTES_MAX;
 
 export class AboutPanel extends LabScreen {
   /** Where there is room for it. */
@@ -18,6 +21,7 @@ export class AboutPanel extends LabScreen {
     const { branch } = this;
     if (!branch) return nothing;
     const { state } = branch;
+    const script = this.lab.text ?? '';
     const isFull = this.lab.branches.length >= BRANCHES_MAX;
     return html`
       <section class="card about" aria-labelledby="about-title">
@@ -44,7 +48,8 @@ export class AboutPanel extends LabScreen {
         </dl>
         <details ?open=${this.#isTextShown}>
           <summary>${text('about.text')}</summary>
-          <pre class="script" tabindex="0" dir="ltr" aria-label=${text('about.text.label')}>${shownLines(this.lab.text ?? '')}</pre>
+          <pre class="script" tabindex="0" dir="ltr" aria-label=${text('about.text.label')}>${shownLines(script.slice(0, SHOWN_MAX))}</pre>
+          ${script.length > SHOWN_MAX ? html`<p class="quiet-words" id="script-cut">${text('about.text.cut', { edit: text('about.edit') })}</p>` : nothing}
           <p class="buttons"><button class="small" @click=${this.#edit}>${text('about.edit')}</button></p>
         </details>
       </section>
@@ -73,9 +78,7 @@ export class AboutPanel extends LabScreen {
     link.download = `ottla-seed-${this.branch?.state.seed ?? ''}.txt`;
     link.click();
     setTimeout(() => URL.revokeObjectURL(link.href), 60_000);
-    // As a failure, which stays until it is read.
-    if (file.size > TEXT_BYTES_MAX) this.lab.notices.failed({ code: 'journal-too-large' });
-    else this.lab.notices.say('notice.lab-saved', { size: size(file.size) });
+    this.lab.notices.say('notice.lab-saved', { size: size(file.size) });
   };
 
   #copy = async () => {

@@ -141,7 +141,7 @@ expect read orders 0: k=v k=w
 
 /** The engine says which line it could not read in English, and the number of the line in all languages. */
 function refusal(failure: Failure) {
-  if (/^(link-|file-damaged|text-too-large)/.test(failure.code)) return textIfKnown(`error.${failure.code}`);
+  if (/^(link-|file-|text-too-large)/.test(failure.code)) return textIfKnown(`error.${failure.code}`);
   const line = /^line (\d+): (.*)$/s.exec(failure.detail ?? '');
   if (failure.code !== 'bad-scenario' || !line) return failureWords(failure);
   return html`<span>${text('error.bad-scenario')}</span>
