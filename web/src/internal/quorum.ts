@@ -20,9 +20,9 @@ export function spokesman<M extends Member>(members: readonly M[]): M | undefine
     })[0];
 }
 
-/** Who is active controller, as far as anybody who runs says so of itself. */
+/** Who is active controller, as far as anybody who runs says so of itself. One that is paused or cut off may not know of a later one. */
 export function controllerOf(members: readonly Member[]): number | undefined {
-  return members.find(({ state, quorum }) => state !== 'down' && quorum?.isController)?.id;
+  return spokesman(members.filter(({ state, quorum }) => state !== 'down' && quorum?.isController))?.id;
 }
 
 /** Why nothing is decided in a cluster; undefined: it is, or nothing is known of it yet. */

@@ -27,6 +27,13 @@ test.each([
   expect(standstillOf(states.map((state, at) => ({ ...standings[at]!, state })))).toBe(standstill);
 });
 
+test('a controller that was paused does not know that there is another, and the page does', () => {
+  const quorum = new FakeQuorum();
+  const paused = { ...quorum.standings([])[0]!, state: 'paused' as const };
+  quorum.end(1);
+  expect(controllerOf([paused, ...quorum.standings([]).slice(1)])).toBe(2);
+});
+
 test('a broker on its own misses no controller', () => {
   expect(standstillOf([{ id: 1, state: 'serving' }])).toBeUndefined();
 });
