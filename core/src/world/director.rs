@@ -209,14 +209,15 @@ impl World {
         let call = CallId(CALLS_FROM + self.director.calls);
         if let Some(track) = self.director.track(number) {
             let before = std::mem::replace(&mut track.waits, Waits::Until(Instant(0)));
-            track.waits = before.for_answer(call, &question);
+            (track.waits, track.through) = (before.for_answer(call, &question), by);
         }
         self.hand_to_visitor(by, Input::Call(ClientCall::Ask { call, question }));
     }
 
-    /// The process ends through which the script has asked these, among others.
-    pub(super) fn on_calls_lost(&mut self, calls: Vec<CallId>) {
-        for call in calls {
+    /// The visitor's process ends: what the script has asked through it is answered no more.
+    pub(super) fn on_calls_lost(&mut self, visitor: u32) {
+        let tracks = self.director.tracks.iter().filter(|track| track.through == visitor);
+        for call in tracks.filter_map(Track::awaited).collect::<Vec<_>>() {
             self.on_script_answered(ClientAnswer { call, result: Err(ClientError::Disconnected) });
         }
     }
@@ -224,7 +225,9 @@ impl World {
     /// An answer to the script.
     pub(super) fn on_script_answered(&mut self, answer: ClientAnswer) {
         let now = self.now;
-        let Some(track) = self.director.tracks.iter_mut().find(|track| track.awaits(answer.call)) else { return };
+        let Some(track) = self.director.tracks.iter_mut().find(|track| track.awaited() == Some(answer.call)) else {
+            return;
+        };
         let number = track.number;
         match track.on_reply(answer.result, now) {
             Next::Nothing => {}

@@ -213,9 +213,8 @@ impl World {
     }
 
     /// Another process stands in for the visitor: what that one asked will not be answered.
-    pub(super) fn take_waiting(&mut self, visitor: u32) -> Vec<CallId> {
-        let waiting = self.happenings.waiting.get_mut(visitor as usize).map(std::mem::take);
-        waiting.into_iter().flatten().map(|waiting| waiting.call).collect()
+    pub(super) fn note_calls_lost(&mut self, visitor: u32) {
+        self.happenings.waiting.get_mut(visitor as usize).into_iter().for_each(Vec::clear);
     }
 
     pub(super) fn note_answered(&mut self, visitor: u32, answer: &ClientAnswer) {

@@ -33,6 +33,8 @@ pub(super) struct Track {
     next: u32,
     times: u32,
     pub waits: Waits,
+    /// The visitor through which it asked last.
+    pub through: u32,
     pub answer: Option<Answer>,
     /// When the latest command began that is no expectation.
     pub since: Instant,
@@ -95,7 +97,7 @@ pub(super) struct Reading {
 
 impl Track {
     pub fn new(number: u64, commands: Arc<[Command]>, now: Instant) -> Self {
-        Self { number, commands, next: 0, times: 0, waits: Waits::Until(now), answer: None, since: now }
+        Self { number, commands, next: 0, times: 0, waits: Waits::Until(now), through: 0, answer: None, since: now }
     }
 
     pub fn is_over(&self, now: Instant) -> bool {
@@ -113,8 +115,11 @@ impl Track {
         }
     }
 
-    pub fn awaits(&self, call: CallId) -> bool {
-        matches!(&self.waits, Waits::Answer(awaited, _) | Waits::Reading(awaited, _) if *awaited == call)
+    pub fn awaited(&self) -> Option<CallId> {
+        match self.waits {
+            Waits::Answer(call, _) | Waits::Reading(call, _) => Some(call),
+            Waits::Until(_) | Waits::Peer { .. } | Waits::State { .. } => None,
+        }
     }
 
     /// Its time has come.

@@ -72,8 +72,8 @@ impl World {
 
     /// A visitor's process ends and another begins. What the first has sent is under way, and `late`.
     pub(super) fn restart_visitor(&mut self, visitor: u32, late: Duration) {
-        let calls = self.take_waiting(visitor);
-        self.on_calls_lost(calls);
+        self.note_calls_lost(visitor);
+        self.on_calls_lost(visitor);
         self.visitors[visitor as usize].restart(&self.scenario.swarm, self.now, &mut self.history);
         for connection in self.network.of_dialler(Peer::Visitor(visitor)) {
             self.hold(connection, true, self.now + late);
