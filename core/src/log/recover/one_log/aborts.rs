@@ -42,6 +42,15 @@ impl BelowSnapshot {
     }
 }
 
+/// What a batch below the snapshot says of aborted transactions.
+pub(super) enum Abort {
+    NothingNew,
+    /// One that no index is asked for.
+    Found(AbortedTransaction),
+    /// It aborts records that were read, and the index of its segment does not say so.
+    Lost,
+}
+
 /// Takes notice of a producer's batch. Gives the transaction that it aborts.
 pub(super) fn follow(producers: &mut ProducerState, batch: &Batch, now: Timestamp) -> Option<AbortedTransaction> {
     let marker = TransactionMarker::of_batch(batch);
@@ -50,26 +59,25 @@ pub(super) fn follow(producers: &mut ProducerState, batch: &Batch, now: Timestam
 }
 
 impl LogRecovery {
-    /// Takes notice of a durable batch of a transaction that the producers' snapshot includes, and adds to `found` what it aborts that
-    /// no index is asked for. True if it aborts records that were read, and the index of the segment at `base` does not say so.
-    pub(super) fn is_abort_lost(&mut self, base: Offset, batch: &Batch, found: &mut Vec<AbortedTransaction>) -> bool {
+    /// Takes notice of a durable batch of a transaction that the producers' snapshot includes, in the segment at `base`.
+    pub(super) fn follow_below_snapshot(&mut self, base: Offset, batch: &Batch) -> Abort {
         let header = batch.header();
         let in_transaction = match &mut self.below_snapshot {
             BelowSnapshot::Read(producers) => {
-                found.extend(follow(producers, batch, self.now));
-                return false;
+                return follow(producers, batch, self.now).map_or(Abort::NothingNew, Abort::Found);
             }
-            BelowSnapshot::Indexed(_) if header.last_offset() < self.start => return false,
+            BelowSnapshot::Indexed(_) if header.last_offset() < self.start => return Abort::NothingNew,
             BelowSnapshot::Indexed(in_transaction) => in_transaction,
         };
         let Some(marker) = TransactionMarker::of_batch(batch) else {
             if header.record_count > 0 {
                 in_transaction.insert(header.producer_id);
             }
-            return false;
+            return Abort::NothingNew;
         };
         let is_listed = || self.aborted.get(&base).is_some_and(|aborted| aborted.has_marker_at(header.base_offset));
-        in_transaction.remove(&header.producer_id) && !marker.is_committed && !is_listed()
+        let is_lost = in_transaction.remove(&header.producer_id) && !marker.is_committed && !is_listed();
+        if is_lost { Abort::Lost } else { Abort::NothingNew }
     }
 
     pub(super) fn distrust_aborted(&mut self) {

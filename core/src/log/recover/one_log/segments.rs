@@ -4,7 +4,10 @@ use std::collections::VecDeque;
 
 use bytes::Bytes;
 
-use super::{LogRecovery, Stage, aborts::follow};
+use super::{
+    LogRecovery, Stage,
+    aborts::{Abort, follow},
+};
 use crate::{
     effect::WriteOp,
     error::Fatal,
@@ -161,7 +164,11 @@ impl LogRecovery {
                 if header.has_producer() && header.base_offset >= self.snapshot {
                     aborted.extend(follow(&mut self.producers, batch, self.now));
                 } else if header.is_transactional() {
-                    is_abort_lost |= self.is_abort_lost(base, batch, &mut aborted);
+                    match self.follow_below_snapshot(base, batch) {
+                        Abort::NothingNew => {}
+                        Abort::Found(found) => aborted.push(found),
+                        Abort::Lost => is_abort_lost = true,
+                    }
                 }
                 return true;
             }
