@@ -1,6 +1,9 @@
 //! What replicas must be to each other: R1, R3, R4, R7 and R8, by what any of them ever said is committed. Who is in sync:
 //! `in_sync.rs`.
 
+#[cfg(test)]
+mod tests;
+
 use super::{
     Checked,
     ghost::{Kept, batches_between, log_in},
@@ -27,7 +30,7 @@ struct Committed {
 #[derive(Clone, Debug)]
 pub(super) struct ReplicationGhost {
     pub losses: Losses,
-    /// Batches are on one broker alone, which others check.
+    /// False: batches are on one broker alone, which others check. In a cluster a script can make any topic, whatever the world's are.
     is_replicated: bool,
     committed: SortedMap<TopicPartition, Committed>,
     /// Below these offsets each replica lets go of other records.
@@ -46,7 +49,7 @@ impl ReplicationGhost {
     pub fn new(swarm: &Swarm) -> Self {
         Self {
             losses: Losses::default(),
-            is_replicated: swarm.is_replicated(),
+            is_replicated: swarm.voters > 0 && swarm.brokers > 1,
             committed: SortedMap::new(),
             compacted_to: SortedMap::new(),
             leaders: SortedMap::new(),

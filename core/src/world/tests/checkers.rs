@@ -1,6 +1,7 @@
 //! The checks themselves: they miss a record that no log has, and blame no broker for what a script has done.
 
 use crate::{
+    client::ClientError,
     time::Instant,
     world::{
         World,
@@ -42,6 +43,15 @@ fn a_fault_that_took_nothing_turns_no_check_off() {
 #[test]
 fn a_partition_that_nobody_can_read_is_missed() {
     assert_eq!(ending("", Key { topic: 5, partition: 0 }), Some("unseen"));
+}
+
+/// L3: every replica is in sync, and no record is taken.
+#[test]
+fn a_last_record_that_is_refused_is_missed() {
+    let mut world = World::new(Scenario::parse(FOUR).expect("it is a scenario"));
+    world.history.last_refusals.push((KEY, ClientError::Disconnected));
+    world.run();
+    assert_eq!(world.violation().map(|violation| violation.code), Some("L3"));
 }
 
 #[test]
