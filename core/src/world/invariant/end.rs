@@ -97,9 +97,10 @@ impl Invariants {
         if phase != Phase::Over {
             let waiting: u32 = visitors.iter().map(|visitor| visitor.client.unanswered()).sum();
             if waiting == 0 || visitors.iter().all(Visitor::has_ended_work) {
-                self.expect_group_read(now, swarm, servers);
+                // First what may keep a group from reading: a transaction that never ends, say.
                 let result = self.check_settled(now, servers);
                 self.expect(now, result);
+                self.expect_group_read(now, swarm, servers);
             }
             let first = visitors.iter().find_map(Visitor::waits_for).unwrap_or_default();
             let what = format!("{waiting} calls are not answered long after everything was healed: {first}");
