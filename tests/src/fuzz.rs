@@ -6,6 +6,7 @@
 
 mod broker;
 mod client;
+mod coordinator;
 mod driven;
 mod log;
 mod record;
@@ -36,6 +37,8 @@ pub const TARGETS: &[Target] = &[
     Target { name: "lz4", run: record::lz4 },
     Target { name: "zstd", run: record::zstd },
     Target { name: "metadata", run: record::metadata },
+    Target { name: "coordinators", run: coordinator::records },
+    Target { name: "subscriptions", run: coordinator::subscriptions },
     Target { name: "catalog", run: log::catalog },
     Target { name: "snapshot", run: log::snapshot },
     Target { name: "indexes", run: log::indexes },

@@ -54,7 +54,8 @@ fn exercise(name: &str, changes: u32) {
         run(&target, name, bytes);
     }
     let inputs: Vec<Vec<u8>> = corpus.into_iter().map(|(_, bytes)| bytes).collect();
-    let mut mutator = Mutator::new(name.bytes().fold(0, |seed, byte| seed * 31 + u64::from(byte)));
+    let mut mutator =
+        Mutator::new(name.bytes().fold(0, |seed, byte| seed.wrapping_mul(31).wrapping_add(u64::from(byte))));
     let times = std::env::var("OTTLA_FUZZ_TIMES").map_or(1, |times| times.parse().expect("a number"));
     for number in 0..changes * times {
         run(&target, &format!("change-{number}"), &mutator.change(&inputs));
@@ -78,6 +79,8 @@ targets! {
     lz4: 2_000
     zstd: 2_000
     metadata: 20_000
+    coordinators: 20_000
+    subscriptions: 10_000
     catalog: 6_000
     snapshot: 6_000
     indexes: 6_000

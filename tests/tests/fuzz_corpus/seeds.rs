@@ -1,5 +1,6 @@
 //! Where the corpus began: valid inputs of every target, from `kafka-wire`'s encoders, our builders, and a broker's own log dir.
 
+mod coordinators;
 mod messages;
 
 use std::time::Duration;
@@ -49,6 +50,7 @@ pub fn all() -> Vec<Seed> {
     for (number, record) in metadata_records::one_of_each().iter().enumerate() {
         add("metadata", &format!("{number:02}-{}", record.name()), record.encode().to_vec());
     }
+    coordinators::add_all(&mut add);
     add_log_dirs(&mut add);
     // The others would end a client's connection.
     let requests: Vec<_> = requests.iter().filter(|(api, ..)| api.is_served_at(Listener::Client)).collect();
