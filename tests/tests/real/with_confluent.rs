@@ -19,6 +19,16 @@ fn three_share_a_topic_by_the_consumer_protocol() {
 }
 
 #[test]
+fn a_classic_group_is_joined_by_the_consumer_protocol() {
+    assert_eq!(said_with_three(program("group.py"), &["classic", "consumer", "classic"]), "shared\n");
+}
+
+#[test]
+fn classic_members_go_on_when_the_one_of_the_consumer_protocol_has_left() {
+    assert_eq!(said_with_three(program("group.py"), &["consumer", "classic", "classic"]), "shared\n");
+}
+
+#[test]
 fn transactions_are_read_whole_or_not_at_all() {
     assert_eq!(said_with_three(program("transactions.py"), &[]), "transacted\n");
 }

@@ -1,12 +1,14 @@
-"""Three consumers of confluent-kafka share a topic while members come and go: BROKERS PROTOCOL."""
+"""Three consumers of confluent-kafka share a topic while members come and go: BROKERS PROTOCOL…, which members take in turns."""
 
+import itertools
 import sys
 import time
 
 from confluent_kafka import Consumer, Producer
 from confluent_kafka.admin import AdminClient, NewTopic
 
-BROKERS, PROTOCOL = sys.argv[1:]
+BROKERS = sys.argv[1]
+PROTOCOLS = itertools.cycle(sys.argv[2:])
 TOPIC = "shared"
 PARTITIONS = 6
 RECORDS = 600
@@ -19,7 +21,7 @@ class Member:
 
     def __init__(self):
         configs = {"bootstrap.servers": BROKERS, "group.id": "sharers", "auto.offset.reset": "earliest"}
-        self.consumer = Consumer(configs | {"group.protocol": PROTOCOL})
+        self.consumer = Consumer(configs | {"group.protocol": next(PROTOCOLS)})
         self.consumer.subscribe([TOPIC])
         self.values = []
 
