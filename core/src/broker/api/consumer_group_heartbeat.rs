@@ -25,6 +25,7 @@
 //!   epoch, and tells at once of topics that the member has left.
 //! - A static member may join again under its own member id, as when an answer was lost; Kafka says UNRELEASED_INSTANCE_ID.
 //! - A static member that is back commits in its new epoch only; Kafka takes older ones for the partitions that it has kept.
+//! - A new group's first epoch is 1; Kafka's is 2.
 //! - A group has 10,000 members at most, and a coordinator as many groups.
 
 use std::sync::Arc;
