@@ -97,7 +97,9 @@ impl Coordinator {
 
     /// Nothing where it is no consumer group.
     pub(super) fn with_sessions(&mut self, id: &GroupId, act: impl FnOnce(&mut Sessions)) {
-        self.sessions.get_mut(id).map(act);
+        if let Some(sessions) = self.sessions.get_mut(id) {
+            act(sessions);
+        }
         self.reschedule(id);
     }
 
