@@ -21,7 +21,7 @@ describe.each(BROWSERS)('in %s', (browserName, startBrowser) => {
   let tab: Tab;
 
   beforeAll(async () => {
-    server = await serve(PAGE, { inWorker: IN_WORKER });
+    server = await serve(PAGE, { inWorker: IN_WORKER, isCached: true });
     browser = await startBrowser();
   });
   afterAll(async () => {

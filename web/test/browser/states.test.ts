@@ -12,7 +12,7 @@ let browser: Browser;
 let tab: Tab;
 
 beforeAll(async () => {
-  server = await serve(FAKE_PAGE);
+  server = await serve(FAKE_PAGE, { isCached: true });
   browser = await startChromium();
 });
 afterAll(async () => {

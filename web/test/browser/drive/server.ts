@@ -1,7 +1,6 @@
 /** A static host as plain as any: files, their types, and the security header a careful host would send. */
 
-import { createReadStream, readFileSync } from 'node:fs';
-import { readFile, stat } from 'node:fs/promises';
+import { readFileSync, statSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
 import { basename, extname, join, normalize, sep } from 'node:path';
 import { text } from 'node:stream/consumers';
@@ -42,13 +41,20 @@ export interface StaticServer {
   close(): Promise<void>;
 }
 
-/**
- * `inWorker`: a script that runs before each Worker's own. `isBare`: a host that sends none of the headers. `silentOn`: files
- * of which it never answers anything.
- */
+interface Hosting {
+  /** A script that runs before each Worker's own. */
+  inWorker?: string;
+  /** A host that sends none of the headers. */
+  isBare?: boolean;
+  /** Files of which it never answers anything. */
+  silentOn?: RegExp;
+  /** The browser may keep the files that have a hash in their name. Not where a test takes files or the host away. */
+  isCached?: boolean;
+}
+
 export async function serve(
   folder: string,
-  { inWorker = '', isBare = false, silentOn }: { inWorker?: string; isBare?: boolean; silentOn?: RegExp } = {},
+  { inWorker = '', isBare = false, silentOn, isCached = false }: Hosting = {},
 ): Promise<StaticServer> {
   const reports: string[] = [];
   const server = createServer(async (request, response) => {
@@ -58,24 +64,32 @@ export async function serve(
     }
     const path = normalize(decodeURIComponent((request.url ?? '/').split('?', 1)[0]!));
     const file = join(folder, path.endsWith(sep) ? `${path}index.html` : path);
-    const isFile = file.startsWith(folder + sep) && (await stat(file).catch(() => undefined))?.isFile();
     if (silentOn?.test(basename(file))) return;
-    if (!isFile) return void response.writeHead(404).end();
+    if (!file.startsWith(folder + sep) || !isFile(file)) return void response.writeHead(404).end();
     response.writeHead(200, {
       'content-type': TYPES[extname(file)] ?? 'application/octet-stream',
       ...(isBare ? {} : headersOf(file)),
-      'cache-control': 'no-store',
+      'cache-control': isCached && path.startsWith(`${sep}assets${sep}`) ? 'max-age=31536000, immutable' : 'no-store',
     });
     // A service worker keeps what was built, and no other file: here it keeps nothing.
     if (inWorker && basename(file) === 'offline.js') response.end();
     else if (inWorker && /^worker-.*\.js$/.test(basename(file)))
-      response.end(`${inWorker};\n${await readFile(file, 'utf8')}`);
-    else createReadStream(file).pipe(response);
+      response.end(`${inWorker};\n${readFileSync(file, 'utf8')}`);
+    // In one piece: a stream goes to another thread and back for every 64 KiB.
+    else response.end(readFileSync(file));
   });
   await new Promise<void>(listening => server.listen(0, '127.0.0.1', listening));
   const address = server.address();
   const port = typeof address === 'object' ? address?.port : undefined;
   return { origin: `http://127.0.0.1:${port}`, reports, close: () => close(server) };
+}
+
+function isFile(path: string): boolean {
+  try {
+    return statSync(path).isFile();
+  } catch {
+    return false;
+  }
 }
 
 function close(server: Server): Promise<void> {

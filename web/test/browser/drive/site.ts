@@ -38,7 +38,7 @@ function aroundAll(folder: string, start: () => Promise<Browser>, use: (site: Si
   let server: StaticServer;
   let browser: Browser;
   beforeAll(async () => {
-    server = await serve(folder);
+    server = await serve(folder, { isCached: true });
     browser = await start();
     await use({ origin: server.origin, reports: server.reports, browser });
   });
