@@ -13,6 +13,9 @@ import type { ScreenId } from '../../../src/internal/screen/screens.js';
 export const SCREENSHOTS = fileURLToPath(new URL('../screenshots/', import.meta.url));
 /** Only what never comes is waited for so long: two browsers and a compiler may share two cores. */
 const PATIENCE = 60_000;
+const LOOK_EVERY = 50;
+/** So long the page goes on looking by itself: a look from outside passes three processes and costs many times its work. */
+const LOOK_FOR = 1_000;
 
 /** What both drivers have. */
 export interface Driver {
@@ -32,6 +35,12 @@ export interface Driver {
   close(): Promise<void>;
 }
 
+const inPage = (body: string, of: unknown) => `(async () => {
+  const root = document.querySelector('ottla-playground')?.shadowRoot;
+  const of = ${JSON.stringify(of)};
+  ${body}
+})()`;
+
 export class Tab {
   /** Whatever the page asked the network for. */
   readonly requests: string[] = [];
@@ -49,23 +58,25 @@ export class Tab {
 
   /** Runs `body` in the page with `root` (the shadow root) and `of` at hand, and gives back what it returns. */
   look<T>(body: string, of: unknown = null): Promise<T> {
-    const code = `(async () => {
-      const root = document.querySelector('ottla-playground')?.shadowRoot;
-      const of = ${JSON.stringify(of)};
-      ${body}
-    })()`;
-    return this.driver.evaluate<T>(code);
+    return this.driver.evaluate<T>(inPage(body, of));
   }
 
   /** Waits until `body` returns something truthy, and gives it back. */
   async until<T>(what: string, body: string, of: unknown = null, patience = PATIENCE): Promise<T> {
     const end = Date.now() + patience;
+    // The timers of a hidden page are slow, so that one is looked at from here.
+    const looking = `
+      for (const end = Date.now() + ${Math.min(LOOK_FOR, patience)}; ; ) {
+        const found = await ${inPage(body, of)}.catch(() => undefined);
+        if (found || document.hidden || Date.now() > end) return found;
+        await new Promise(later => setTimeout(later, ${LOOK_EVERY}));
+      }`;
     for (;;) {
-      const found = await this.look<T>(body, of).catch(() => undefined);
+      const found = await this.driver.evaluate<T>(`(async () => {${looking}})()`).catch(() => undefined);
       if (found) return found;
       if (Date.now() > end)
         throw new Error(`${this.browser}: waited in vain for ${what}; the page shows:\n${await this.text()}`);
-      await new Promise(later => setTimeout(later, 50));
+      await new Promise(later => setTimeout(later, LOOK_EVERY));
     }
   }
 
