@@ -22,7 +22,7 @@ function chosen({ OTTLA_BROWSER: browser, OTTLA_VERIFY: effort }: NodeJS.Process
   return ALL;
 }
 
-/** Each file has a browser of its own, which waits for elections and time-outs half of its time: so two at once. */
+/** A browser waits for elections and time-outs half of its time: so two files at once. */
 export default defineConfig({
   root: fileURLToPath(new URL('../..', HERE)),
   test: {
@@ -30,7 +30,7 @@ export default defineConfig({
     globalSetup: ['test/browser/drive/built.ts'],
     environment: 'node',
     maxWorkers: 2,
-    // Loading the two drivers anew would take each file a second or two.
+    // Loading the two drivers anew would take each file a second or two, and browsers could not go on.
     isolate: false,
     testTimeout: 300_000,
     hookTimeout: 300_000,

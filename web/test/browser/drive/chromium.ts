@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
@@ -22,6 +22,8 @@ export interface Browser {
   /** Where what the page saves ends up. */
   readonly downloads: string;
   tab(): Promise<Tab>;
+  /** Closes the tabs, and drops what they saved. */
+  clear(): Promise<void>;
   close(): Promise<void>;
 }
 
@@ -50,11 +52,25 @@ export async function startChromium(scheme: 'light' | 'dark' = 'light'): Promise
     tab: async () => openTab(context, downloads),
     tools: async () => context.newCDPSession(context.pages().at(-1)!),
     standStill: millis => standStill(context, millis),
+    clear: async () => {
+      const [first, ...opened] = context.pages();
+      for (const page of opened) await page.close();
+      // Playwright watches service workers, so they would never end, nor would their processes.
+      const tools = await context.newCDPSession(first!);
+      await tools.send('ServiceWorker.enable');
+      await tools.send('ServiceWorker.stopAllWorkers');
+      await tools.detach();
+      empty(downloads);
+    },
     close: async () => {
       await context.close();
       for (const folder of [profile, downloads]) rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
     },
   };
+}
+
+export function empty(folder: string): void {
+  for (const file of readdirSync(folder)) rmSync(join(folder, file), { force: true });
 }
 
 async function standStill(context: BrowserContext, millis: number): Promise<void> {

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { launch, type ElementHandle, type KeyInput, type Page } from 'puppeteer-core';
-import type { Browser } from './chromium.js';
+import { empty, type Browser } from './chromium.js';
 import { Tab, type Driver } from './tab.js';
 
 /** Firefox over BiDi: Playwright cannot drive a stock one. */
@@ -22,6 +22,7 @@ export async function startFirefox(preferences: Record<string, unknown> = {}): P
       ...preferences,
     },
   });
+  const [first] = await browser.pages();
   return {
     name: 'firefox',
     downloads,
@@ -32,6 +33,10 @@ export async function startFirefox(preferences: Record<string, unknown> = {}): P
       page.on('console', message => void (message.type() === 'error' && tab.errors.push(message.text())));
       page.on('pageerror', error => void tab.errors.push(String(error)));
       return tab;
+    },
+    clear: async () => {
+      for (const page of await browser.pages()) if (page !== first) await page.close();
+      empty(downloads);
     },
     close: async () => {
       await browser.close();

@@ -2,6 +2,7 @@
 
 import { readFileSync, statSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { basename, extname, join, normalize, sep } from 'node:path';
 import { text } from 'node:stream/consumers';
 
@@ -78,10 +79,22 @@ export async function serve(
     // In one piece: a stream goes to another thread and back for every 64 KiB.
     else response.end(readFileSync(file));
   });
-  await new Promise<void>(listening => server.listen(0, '127.0.0.1', listening));
-  const address = server.address();
-  const port = typeof address === 'object' ? address?.port : undefined;
-  return { origin: `http://127.0.0.1:${port}`, reports, close: () => close(server) };
+  return { origin: `http://127.0.0.1:${await listen(server)}`, reports, close: () => close(server) };
+}
+
+const usedPorts = new Set<number>();
+
+/** Never at the same port twice: a browser that goes on would find what an earlier test stored at that origin. */
+async function listen(server: Server): Promise<number> {
+  for (;;) {
+    await new Promise<void>(listening => server.listen(0, '127.0.0.1', listening));
+    const { port } = server.address() as AddressInfo;
+    if (!usedPorts.has(port)) {
+      usedPorts.add(port);
+      return port;
+    }
+    await close(server);
+  }
 }
 
 function isFile(path: string): boolean {

@@ -1,6 +1,6 @@
-/** The built page on a server of its own, in a browser of its own, for as long as the tests around it last. */
+/** The built page on a server of its own, and so with storage of its own, for as long as the tests around it last. */
 
-import { afterAll, afterEach, beforeAll, beforeEach } from 'vitest';
+import { afterAll, afterEach, beforeEach, test } from 'vitest';
 import type { Browser } from './chromium.js';
 import { serve, type StaticServer } from './server.js';
 import type { Tab } from './tab.js';
@@ -9,12 +9,22 @@ export interface Site extends Pick<StaticServer, 'origin' | 'reports'> {
   readonly browser: Browser;
 }
 
+type Start = () => Promise<Browser>;
+
+/** Browsers go on from one file to the next: to start one takes as long as a test, and Firefox as long as three. */
+const sharing = test.extend<{ $worker: { running: Map<Start, Browser> } }>({
+  running: [
+    async ({}, use) => {
+      const running = new Map<Start, Browser>();
+      await use(running);
+      for (const browser of running.values()) await browser.close();
+    },
+    { scope: 'worker' },
+  ],
+});
+
 /** Calls `use` with a fresh tab before each test, which is closed behind it. */
-export function eachTab(
-  folder: string,
-  start: () => Promise<Browser>,
-  use: (tab: Tab, site: Site) => Promise<void>,
-): void {
+export function eachTab(folder: string, start: Start, use: (tab: Tab, site: Site) => Promise<void>): void {
   let site: Site;
   let tab: Tab;
   aroundAll(folder, start, async opened => void (site = opened));
@@ -26,24 +36,21 @@ export function eachTab(
 }
 
 /** Calls `use` with a tab that all tests share: what it is to hold takes long, or stays from one to the next. */
-export function oneTab(
-  folder: string,
-  start: () => Promise<Browser>,
-  use: (tab: Tab, site: Site) => Promise<void>,
-): void {
+export function oneTab(folder: string, start: Start, use: (tab: Tab, site: Site) => Promise<void>): void {
   aroundAll(folder, start, async site => use(await site.browser.tab(), site));
 }
 
-function aroundAll(folder: string, start: () => Promise<Browser>, use: (site: Site) => Promise<void>): void {
+function aroundAll(folder: string, start: Start, use: (site: Site) => Promise<void>): void {
   let server: StaticServer;
   let browser: Browser;
-  beforeAll(async () => {
+  sharing.beforeAll(async ({ running }) => {
     server = await serve(folder, { isCached: true });
-    browser = await start();
+    browser = running.get(start) ?? (await start());
+    running.set(start, browser);
     await use({ origin: server.origin, reports: server.reports, browser });
   });
   afterAll(async () => {
-    await browser.close();
+    await browser.clear();
     await server.close();
   });
 }
