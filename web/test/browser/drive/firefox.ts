@@ -5,6 +5,28 @@ import { launch, type ElementHandle, type KeyInput, type Page } from 'puppeteer-
 import { empty, type Browser } from './chromium.js';
 import { Tab, type Driver } from './tab.js';
 
+/** What Firefox does beside the page, at its start and for each tab, and no test looks at. */
+const QUIET = {
+  // Without a screen it paints in software, its own toolbar too.
+  'layout.frame_rate': 20,
+  'browser.tabs.hideLoadingThrobber': true,
+  'browser.chrome.site_icons': false,
+  'browser.newtab.preload': false,
+  'places.history.enabled': false,
+  'browser.sessionstore.interval': 3_600_000,
+  'browser.sessionstore.max_tabs_undo': 0,
+  'extensions.webcompat.enable_interventions': false,
+  'extensions.webcompat.enable_shims': false,
+  'extensions.formautofill.addresses.supported': 'off',
+  'extensions.formautofill.creditCards.supported': 'off',
+  'browser.translations.enable': false,
+  'reader.parse-on-load.enabled': false,
+  'browser.ml.enable': false,
+  'browser.urlbar.quicksuggest.enabled': false,
+  'browser.backup.enabled': false,
+  'identity.fxaccounts.enabled': false,
+};
+
 /** Firefox over BiDi: Playwright cannot drive a stock one. */
 export async function startFirefox(preferences: Record<string, unknown> = {}): Promise<Browser> {
   const profile = mkdtempSync(join(tmpdir(), 'ottla-firefox-'));
@@ -15,6 +37,7 @@ export async function startFirefox(preferences: Record<string, unknown> = {}): P
     headless: true,
     userDataDir: profile,
     extraPrefsFirefox: {
+      ...QUIET,
       'intl.accept_languages': 'en-US',
       'browser.download.folderList': 2,
       'browser.download.dir': downloads,
