@@ -1,6 +1,7 @@
 /** The last requests: a table with the time in each stage, the same in words, and every event in words. */
 
 import { html, nothing, type TemplateResult } from 'lit';
+import { repeat } from 'lit/directives/repeat.js';
 import { apiName } from '../../apis.js';
 import { eventWords, whyWords } from '../../event-words.js';
 import { clockStep, duration, number, size } from '../../format.js';
@@ -20,6 +21,9 @@ type View = (typeof VIEWS)[number];
 
 /** A request is received by its processor; the acceptor only takes connections. */
 const TIMED: readonly Stage[] = STAGES.filter(stage => stage !== 'acceptor' && stage !== 'sender');
+
+/** A row goes with its request as later ones push it down, and so does the focus of its button. */
+const keyOf = ({ broker, id }: Request) => `${broker}/${id}`;
 
 export class RequestList extends Screen {
   /** A table of eight columns is no help on a phone. */
@@ -89,7 +93,7 @@ export class RequestList extends Screen {
           </tr>
         </thead>
         <tbody>
-          ${requests.map(request => this.#row(request))}
+          ${repeat(requests, keyOf, request => this.#row(request))}
         </tbody>
       </table>
     </div>`;
@@ -112,7 +116,7 @@ export class RequestList extends Screen {
 
   #words(requests: Request[]) {
     return html`<ol class="words scroll" tabindex="0" aria-labelledby="requests-title">
-      ${requests.map(request => html`<li>${this.#whose('', request.broker, text('list.colon'))}${requestWords(request)} ${this.#whyButton(request)}</li>`)}
+      ${repeat(requests, keyOf, request => html`<li>${this.#whose('', request.broker, text('list.colon'))}${requestWords(request)} ${this.#whyButton(request)}</li>`)}
     </ol>`;
   }
 
