@@ -10,5 +10,6 @@ mod dump_log;
 mod metadata_log;
 mod producer;
 mod quorum_state;
+mod tool;
 mod tools;
 mod transactions;

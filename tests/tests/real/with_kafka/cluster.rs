@@ -14,20 +14,16 @@ mod streams;
 mod topics;
 mod voters;
 
-use std::net::SocketAddr;
+use std::{
+    net::SocketAddr,
+    sync::{Mutex, MutexGuard, PoisonError},
+};
 
 use ottla_tests::program::Program;
 
-use super::apache::apache_cluster;
-use crate::{
-    HOST,
-    tools::{kafka, run},
-};
+use super::{apache::apache_cluster, tool::Tool};
+use crate::HOST;
 
-const TOPICS: &str = "org.apache.kafka.tools.TopicCommand";
-const CLUSTER: &str = "org.apache.kafka.tools.ClusterTool";
-const QUORUM: &str = "org.apache.kafka.tools.MetadataQuorumCommand";
-const FEATURES: &str = "org.apache.kafka.tools.FeatureCommand";
 const STATUS: &[&str] = &["describe", "--status"];
 
 fn start() -> Program {
@@ -35,30 +31,27 @@ fn start() -> Program {
 }
 
 /// Both clusters, and what one tool says of each.
-struct Both(Program);
+struct Both {
+    ours: Program,
+    /// Apache Kafka's is shared, and what is set on all of it shows in what tools say.
+    _alone: MutexGuard<'static, ()>,
+}
 
 impl Both {
     fn start() -> Self {
-        Self(start())
+        static APACHE: Mutex<()> = Mutex::new(());
+        let alone = APACHE.lock().unwrap_or_else(PoisonError::into_inner);
+        Self { ours: start(), _alone: alone }
     }
 
     /// Ours first. `broker`: which one is asked, from 0 on.
     fn addresses(&self, broker: usize) -> [SocketAddr; 2] {
-        [self.0.addresses()[broker], apache_cluster()[broker]]
+        [self.ours.addresses()[broker], apache_cluster()[broker]]
     }
 
-    fn said(&self, broker: usize, class: &str, arguments: &[&str]) -> [String; 2] {
-        self.addresses(broker).map(|address| said(address, class, arguments))
+    fn said(&self, broker: usize, tool: Tool, arguments: &[&str]) -> [String; 2] {
+        self.addresses(broker).map(|address| tool.said(address, arguments))
     }
-}
-
-/// What a tool prints that ends well.
-fn said(address: SocketAddr, class: &str, arguments: &[&str]) -> String {
-    let mut command = kafka(class);
-    // `kafka-cluster` wants the address behind its verb, all others before it.
-    let (verb, options) = arguments.split_at(usize::from(class == CLUSTER));
-    command.args(verb).args(["--bootstrap-server", &address.to_string()]).args(options);
-    String::from_utf8(run(&mut command, b"").expect_success()).expect("text")
 }
 
 /// The value behind a label of `kafka-metadata-quorum describe --status`.

@@ -2,7 +2,7 @@
 
 use std::{collections::BTreeSet, path::Path};
 
-use crate::tools::{kafka, run};
+use super::tool::Tool;
 
 /// What it says where something is wrong, in a log or in an index.
 const COMPLAINTS: [&str; 8] = [
@@ -37,11 +37,10 @@ impl Dump {
         files.sort();
         let segments = files.iter().filter(|file| file.extension().is_some_and(|is| is == "log")).count();
         let files: Vec<_> = files.iter().map(|file| file.to_str().unwrap()).collect();
-        let mut command = kafka("org.apache.kafka.tools.DumpLogSegments");
-        command.args(["--deep-iteration", "--print-data-log", "--max-message-size", "10485760"]);
-        let output = run(command.args(["--files", &files.join(",")]), b"");
-        let said = output.text() + &output.stderr;
-        assert!(output.status.success(), "kafka-dump-log ended with {} and said: {said}", output.status);
+        let deeply = ["--deep-iteration", "--print-data-log", "--max-message-size", "10485760"];
+        let ended = Tool::DumpLog.run(&[&deeply[..], &["--files", &files.join(",")]].concat());
+        let said = ended.all();
+        assert!(ended.code == 0, "kafka-dump-log ended with {} and said: {said}", ended.code);
         Self { said, segments }
     }
 

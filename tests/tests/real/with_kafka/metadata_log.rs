@@ -10,8 +10,10 @@ use ottla_core::{
 };
 use ottla_tests::{client::RawClient, metadata_records};
 
-use super::apache::{apache, apache_log_dir};
-use crate::tools::{kafka, run};
+use super::{
+    apache::{apache, apache_log_dir},
+    tool::Tool,
+};
 
 const SEGMENT: &str = "00000000000000000000.log";
 const RECORDS_BYTES_MAX: usize = 1 << 20;
@@ -21,9 +23,7 @@ fn dumped(segment: &[u8]) -> Vec<String> {
     let dir = tempfile::tempdir().unwrap();
     let file = dir.path().join(SEGMENT);
     fs::write(&file, segment).unwrap();
-    let mut command = kafka("org.apache.kafka.tools.DumpLogSegments");
-    command.args(["--cluster-metadata-decoder", "--files", file.to_str().unwrap()]);
-    let said = String::from_utf8(run(&mut command, b"").expect_success()).unwrap();
+    let said = Tool::DumpLog.run(&["--cluster-metadata-decoder", "--files", file.to_str().unwrap()]).expect_success();
     assert!(!said.contains("isvalid: false"), "a batch is not valid: {said}");
     let payload = |line: &str| line.split_once(" payload: ").map(|(_, payload)| payload.to_owned());
     said.lines().filter(|line| line.starts_with("| ")).filter_map(payload).collect()
@@ -58,8 +58,7 @@ fn prepare(client: &mut RawClient) {
     // InitProducerId of nobody, for whom the broker asks a block of ids.
     client.ask(&frames::request(22, 1, 2, &[0xff, 0xff, 0, 0, 0, 0])).unwrap();
     let quota = ["--alter", "--entity-type", "users", "--entity-name", "ada", "--add-config", "request_percentage=50"];
-    let mut command = kafka("org.apache.kafka.tools.ConfigCommand");
-    run(command.args(["--bootstrap-server", &apache().to_string()]).args(quota), b"").expect_success();
+    Tool::Configs.said(apache(), &quota);
     client.ask(&frames::delete_topic(3, TOPIC)).unwrap();
 }
 

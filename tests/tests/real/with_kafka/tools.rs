@@ -5,30 +5,18 @@ use std::net::SocketAddr;
 use ottla_contract::frames;
 use ottla_tests::{client::RawClient, program::Program};
 
-use super::apache::apache;
-use crate::{
-    HOST,
-    tools::{kafka, run},
-};
-
-const TOPICS: &str = "org.apache.kafka.tools.TopicCommand";
-const CONFIGS: &str = "org.apache.kafka.tools.ConfigCommand";
-const OFFSETS: &str = "org.apache.kafka.tools.GetOffsetShell";
-const DELETE_RECORDS: &str = "org.apache.kafka.tools.DeleteRecordsCommand";
-const CONSUMER: &str = "org.apache.kafka.tools.consumer.ConsoleConsumer";
-const GROUPS: &str = "org.apache.kafka.tools.consumer.group.ConsumerGroupCommand";
+use super::{apache::apache, tool::Tool};
+use crate::HOST;
 
 /// Runs one tool after the other against `address` and gives what each said, ids and times left out.
-pub(super) fn told(address: SocketAddr, steps: &[(&str, &[&str])]) -> Vec<String> {
-    let each = |(class, arguments): &(&str, &[&str])| {
-        let mut command = kafka(class);
-        let output = run(command.args(["--bootstrap-server", &address.to_string()]).args(*arguments), b"");
-        let said = output.text() + &output.stderr;
-        let said = said.replace(&address.to_string(), "ADDRESS");
+pub(super) fn told(address: SocketAddr, steps: &[(Tool, &[&str])]) -> Vec<String> {
+    let each = |(tool, arguments): &(Tool, &[&str])| {
+        let ended = tool.ask(address, arguments);
+        let said = ended.all().replace(&address.to_string(), "ADDRESS");
         let mut lines: Vec<_> = said.lines().filter(|line| !is_of_java(line)).map(settled).collect();
         // Tools keep partitions in maps without order.
         lines.sort();
-        format!("{class} {arguments:?} ended with {}:\n{}", output.status, lines.join("\n"))
+        format!("{tool:?} {arguments:?} ended with {}:\n{}", ended.code, lines.join("\n"))
     };
     steps.iter().map(each).collect()
 }
@@ -52,12 +40,12 @@ fn settled(line: &str) -> String {
     }
 }
 
-fn assert_same(steps: &[(&str, &[&str])]) {
+fn assert_same(steps: &[(Tool, &[&str])]) {
     assert_same_after(|_| {}, steps);
 }
 
 /// Both are asked at once, each after `prepare`.
-fn assert_same_after(prepare: impl Fn(RawClient) + Sync, steps: &[(&str, &[&str])]) {
+fn assert_same_after(prepare: impl Fn(RawClient) + Sync, steps: &[(Tool, &[&str])]) {
     let host = Program::start(HOST, &["--port", "0"]);
     let ask = |address: SocketAddr| {
         prepare(RawClient::connect(address).unwrap());
@@ -78,15 +66,15 @@ fn assert_same_after(prepare: impl Fn(RawClient) + Sync, steps: &[(&str, &[&str]
 fn kafka_topics() {
     const TOPIC: &[&str] = &["--topic", "tools-topics"];
     assert_same(&[
-        (TOPICS, &[TOPIC, &["--create", "--partitions", "3", "--config", "retention.ms=1000000"]].concat()),
-        (TOPICS, &[TOPIC, &["--create"]].concat()),
-        (TOPICS, &[TOPIC, &["--list"]].concat()),
-        (TOPICS, &[TOPIC, &["--describe"]].concat()),
-        (TOPICS, &[TOPIC, &["--alter", "--partitions", "5"]].concat()),
-        (TOPICS, &[TOPIC, &["--alter", "--partitions", "2"]].concat()),
-        (TOPICS, &[TOPIC, &["--describe"]].concat()),
-        (TOPICS, &[TOPIC, &["--delete"]].concat()),
-        (TOPICS, &[TOPIC, &["--describe"]].concat()),
+        (Tool::Topics, &[TOPIC, &["--create", "--partitions", "3", "--config", "retention.ms=1000000"]].concat()),
+        (Tool::Topics, &[TOPIC, &["--create"]].concat()),
+        (Tool::Topics, &[TOPIC, &["--list"]].concat()),
+        (Tool::Topics, &[TOPIC, &["--describe"]].concat()),
+        (Tool::Topics, &[TOPIC, &["--alter", "--partitions", "5"]].concat()),
+        (Tool::Topics, &[TOPIC, &["--alter", "--partitions", "2"]].concat()),
+        (Tool::Topics, &[TOPIC, &["--describe"]].concat()),
+        (Tool::Topics, &[TOPIC, &["--delete"]].concat()),
+        (Tool::Topics, &[TOPIC, &["--describe"]].concat()),
     ]);
 }
 
@@ -94,12 +82,12 @@ fn kafka_topics() {
 fn kafka_configs() {
     const TOPIC: &[&str] = &["--entity-type", "topics", "--entity-name", "tools-configs"];
     assert_same(&[
-        (TOPICS, &["--create", "--topic", "tools-configs", "--partitions", "1"]),
-        (CONFIGS, &[TOPIC, &["--alter", "--add-config", "retention.ms=5000000,compression.type=zstd"]].concat()),
-        (CONFIGS, &[TOPIC, &["--describe"]].concat()),
-        (CONFIGS, &[TOPIC, &["--alter", "--add-config", "retention.ms=never"]].concat()),
-        (CONFIGS, &[TOPIC, &["--alter", "--delete-config", "retention.ms"]].concat()),
-        (CONFIGS, &[TOPIC, &["--describe"]].concat()),
+        (Tool::Topics, &["--create", "--topic", "tools-configs", "--partitions", "1"]),
+        (Tool::Configs, &[TOPIC, &["--alter", "--add-config", "retention.ms=5000000,compression.type=zstd"]].concat()),
+        (Tool::Configs, &[TOPIC, &["--describe"]].concat()),
+        (Tool::Configs, &[TOPIC, &["--alter", "--add-config", "retention.ms=never"]].concat()),
+        (Tool::Configs, &[TOPIC, &["--alter", "--delete-config", "retention.ms"]].concat()),
+        (Tool::Configs, &[TOPIC, &["--describe"]].concat()),
     ]);
 }
 
@@ -116,10 +104,10 @@ fn kafka_get_offsets_and_kafka_delete_records() {
     assert_same_after(
         prepare,
         &[
-            (OFFSETS, &["--topic", NAME]),
-            (DELETE_RECORDS, &["--offset-json-file", file.path().to_str().unwrap()]),
-            (OFFSETS, &["--topic", NAME, "--time", "earliest"]),
-            (OFFSETS, &["--topic", NAME, "--time", "max-timestamp"]),
+            (Tool::GetOffsets, &["--topic", NAME]),
+            (Tool::DeleteRecords, &["--offset-json-file", file.path().to_str().unwrap()]),
+            (Tool::GetOffsets, &["--topic", NAME, "--time", "earliest"]),
+            (Tool::GetOffsets, &["--topic", NAME, "--time", "max-timestamp"]),
         ],
     );
 }
@@ -136,17 +124,17 @@ fn kafka_console_consumer_and_kafka_consumer_groups() {
     assert_same_after(
         prepare,
         &[
-            (CONSUMER, &[OF_TOPIC, READING, &["4"]].concat()),
-            (GROUPS, &["--describe", "--group", NAME]),
-            (GROUPS, &["--describe", "--group", NAME, "--state"]),
-            (GROUPS, &["--describe", "--group", NAME, "--members"]),
-            (CONSUMER, &[OF_TOPIC, READING, &["2"]].concat()),
-            (GROUPS, &[OF_TOPIC, &["--reset-offsets", "--to-offset", "1", "--execute"]].concat()),
-            (GROUPS, &["--describe", "--group", NAME]),
-            (GROUPS, &[OF_TOPIC, &["--delete-offsets"]].concat()),
-            (GROUPS, &["--delete", "--group", NAME]),
-            (GROUPS, &["--describe", "--group", NAME]),
-            (GROUPS, &["--delete", "--group", NAME]),
+            (Tool::ConsoleConsumer, &[OF_TOPIC, READING, &["4"]].concat()),
+            (Tool::ConsumerGroups, &["--describe", "--group", NAME]),
+            (Tool::ConsumerGroups, &["--describe", "--group", NAME, "--state"]),
+            (Tool::ConsumerGroups, &["--describe", "--group", NAME, "--members"]),
+            (Tool::ConsoleConsumer, &[OF_TOPIC, READING, &["2"]].concat()),
+            (Tool::ConsumerGroups, &[OF_TOPIC, &["--reset-offsets", "--to-offset", "1", "--execute"]].concat()),
+            (Tool::ConsumerGroups, &["--describe", "--group", NAME]),
+            (Tool::ConsumerGroups, &[OF_TOPIC, &["--delete-offsets"]].concat()),
+            (Tool::ConsumerGroups, &["--delete", "--group", NAME]),
+            (Tool::ConsumerGroups, &["--describe", "--group", NAME]),
+            (Tool::ConsumerGroups, &["--delete", "--group", NAME]),
         ],
     );
 }

@@ -7,14 +7,11 @@ use std::{net::SocketAddr, path::Path};
 
 use ottla_tests::program::Program;
 
-use super::{apache::apache_cluster, dump::Dump};
+use super::{apache::apache_cluster, dump::Dump, tool::Tool};
 use crate::{
     HOST,
     tools::{kafka, run},
 };
-
-const FEATURES: &str = "org.apache.kafka.tools.FeatureCommand";
-const TOOL: &str = "org.apache.kafka.tools.TransactionsCommand";
 
 fn transact(address: SocketAddr, arguments: &[&str]) -> String {
     let program = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/real/with_kafka/transactions/Transact.java");
@@ -24,26 +21,24 @@ fn transact(address: SocketAddr, arguments: &[&str]) -> String {
 }
 
 fn tool(address: SocketAddr, arguments: &[&str]) -> String {
-    let mut command = kafka(TOOL);
-    command.args(["--bootstrap-server", &address.to_string()]).args(arguments);
-    String::from_utf8(run(&mut command, b"").expect_success()).expect("text")
+    Tool::Transactions.said(address, arguments)
 }
 
 #[test]
 fn the_java_client_sees_what_it_sees_of_apache_kafka() {
-    let ours = Program::start(HOST, &["--brokers", "3", "--port", "0"]);
-    let said = transact(ours.addresses()[0], &["3"]);
-    assert_eq!(said, transact(apache_cluster()[0], &["3"]));
+    let [ours, older] = [(); 2].map(|()| Program::start(HOST, &["--brokers", "3", "--port", "0"]));
     // Before KIP-890 a producer kept its epoch, and added partitions itself.
-    let older = Program::start(HOST, &["--brokers", "3", "--port", "0"]);
-    let address = older.addresses()[0].to_string();
-    let mut downgrade = kafka(FEATURES);
-    downgrade.args(["--bootstrap-server", &address, "downgrade", "--feature", "transaction.version=1"]);
-    run(&mut downgrade, b"").expect_success();
-    assert_eq!(transact(older.addresses()[0], &["3"]), said);
+    Tool::Features.said(older.addresses()[0], &["downgrade", "--feature", "transaction.version=1"]);
     // One broker on its own has no features to tell.
     let alone = Program::start(HOST, &["--port", "0"]);
-    assert_eq!(transact(alone.addresses()[0], &["1"]), said);
+    let asked =
+        [(apache_cluster()[0], "3"), (ours.addresses()[0], "3"), (older.addresses()[0], "3"), (alone.address(), "1")];
+    let [theirs, ours @ ..] = std::thread::scope(|scope| {
+        asked
+            .map(|(address, replicas)| scope.spawn(move || transact(address, &[replicas])))
+            .map(|it| it.join().unwrap())
+    });
+    assert_eq!(ours.each_ref(), [&theirs; 3]);
 }
 
 /// What `kafka-transactions` finds of a transaction whose producer is gone: what hangs by the word of each broker, and where it

@@ -170,7 +170,7 @@ fn with_kcat(_: &Toolbox, _: Effort) -> Result<Vec<Command>, String> {
 }
 
 fn with_kafka(_: &Toolbox, _: Effort) -> Result<Vec<Command>, String> {
-    Ok(vec![real("with_kafka::")])
+    Ok(vec![all_at_once(real("with_kafka::"))])
 }
 
 fn with_confluent(_: &Toolbox, _: Effort) -> Result<Vec<Command>, String> {
@@ -190,7 +190,7 @@ fn real(module: &str) -> Command {
     run::cargo(&["test", "--test", "real", "--", module])
 }
 
-/// Members of groups wait for each other most of the time.
+/// Members of groups wait for each other most of the time, and tools for brokers.
 fn all_at_once(mut tests: Command) -> Command {
     tests.args(["--test-threads", "4"]);
     tests

@@ -1,5 +1,7 @@
 //! DescribeConfigs and IncrementalAlterConfigs.
 
+use std::sync::Mutex;
+
 use kafka_wire::{
     AlterConfigsRequest, DescribeConfigsRequest, DescribeConfigsResponse, IncrementalAlterConfigsRequest,
     IncrementalAlterConfigsResponse, alter_configs_request,
@@ -26,6 +28,9 @@ const SET: i8 = 0;
 const DELETE: i8 = 1;
 const APPEND: i8 = 2;
 const SUBTRACT: i8 = 3;
+
+/// Whoever alters the broker that all share, or looks at all its configs, does so alone.
+static BROKER_CONFIGS: Mutex<()> = Mutex::new(());
 
 fn describing(kind: i8, name: &str, keys: Option<&[&str]>) -> DescribeConfigsRequest {
     with(|request: &mut DescribeConfigsRequest| {
@@ -78,6 +83,7 @@ fn settle_config(config: &mut DescribeConfigsResourceResult) {
 
 #[test]
 fn configs_are_described() {
+    let _alone = BROKER_CONFIGS.lock();
     compare(|both| {
         both.create("described", 1, &[("retention.ms", "1000"), ("compression.type", "lz4")]);
         for version in Api::DescribeConfigs.served() {
@@ -321,6 +327,7 @@ fn older_clients_name_all_configs_at_once() {
 /// Restores what it changes: the broker is everyone's.
 #[test]
 fn a_broker_is_altered() {
+    let _alone = BROKER_CONFIGS.lock();
     compare(|both| {
         for version in Api::IncrementalAlterConfigs.served() {
             let cases: &[(&str, &[Edit<'_>])] = &[

@@ -18,9 +18,8 @@ use ottla_core::{
 use ottla_tests::{client::RawClient, program::Program};
 
 use super::{
-    TOPICS,
+    Tool,
     kills::{kill_and_start, partitions, wait_until_whole},
-    said,
 };
 use crate::{HOST, is_full, with_kafka::dump::Dump};
 
@@ -96,7 +95,7 @@ fn the_last_value_of_each_key_outlives_every_kill() {
     let addresses = host.addresses().to_vec();
     let configs = CONFIGS.iter().flat_map(|config| ["--config", config]);
     let arguments = ["--create", "--topic", TOPIC, "--partitions", "1", "--replication-factor", "3"];
-    said(addresses[0], TOPICS, &arguments.into_iter().chain(configs).collect::<Vec<_>>());
+    Tool::Topics.said(addresses[0], &arguments.into_iter().chain(configs).collect::<Vec<_>>());
     wait_until_whole(&addresses, TOPIC);
 
     let is_written = AtomicBool::new(false);

@@ -1,8 +1,7 @@
 //! Configs of topics, of one broker and of all, and from where each comes.
 
-use super::{Both, TOPICS};
+use super::{Both, Tool};
 
-const CONFIGS: &str = "org.apache.kafka.tools.ConfigCommand";
 const BROKERS: &[&str] = &["--entity-type", "brokers"];
 const ALL: &[&str] = &["--entity-type", "brokers", "--entity-default"];
 const SECOND: &[&str] = &["--entity-type", "brokers", "--entity-name", "2"];
@@ -13,7 +12,7 @@ const METRICS: &[&str] = &["--entity-type", "client-metrics"];
 fn configs_are_told_from_where_they_come() {
     const DESCRIBE: &[&str] = &["--describe"];
     let both = Both::start();
-    both.said(1, TOPICS, &["--create", "--topic", "configured", "--partitions", "3"]);
+    both.said(1, Tool::Topics, &["--create", "--topic", "configured", "--partitions", "3"]);
     let steps = [
         (2, ALL, &["--alter", "--add-config", "log.retention.ms=7000000"][..]),
         (0, SECOND, &["--alter", "--add-config", "log.retention.ms=6000000"]),
@@ -27,10 +26,10 @@ fn configs_are_told_from_where_they_come() {
         (2, METRICS, DESCRIBE),
     ];
     for (broker, of, what) in steps {
-        let [ours, theirs] = both.said(broker, CONFIGS, &[of, what].concat());
+        let [ours, theirs] = both.said(broker, Tool::Configs, &[of, what].concat());
         // Kafka's own default is one in hours, which it goes by.
         let theirs = theirs.replace("log.retention.hours=168", "log.retention.ms=604800000");
         assert_eq!(ours, theirs, "{of:?} {what:?}");
     }
-    both.0.stop();
+    both.ours.stop();
 }

@@ -10,7 +10,7 @@ use std::{
 use ottla_contract::frames::{self, BatchReader, FetchFrom};
 use ottla_tests::{client::RawClient, program::Program};
 
-use super::{QUORUM, TOPICS, said, value};
+use super::{Tool, value};
 use crate::HOST;
 
 const PATIENCE: Duration = Duration::from_secs(120);
@@ -40,7 +40,7 @@ fn told(error: i16) -> Result<(), String> {
 
 /// Who has which partition.
 fn leaders(address: SocketAddr, topic: &str) -> BTreeMap<i32, usize> {
-    let said = said(address, TOPICS, &["--describe", "--topic", topic]);
+    let said = Tool::Topics.said(address, &["--describe", "--topic", topic]);
     let field = |line: &str, label: &str| line.split('\t').find_map(|word| word.strip_prefix(label)?.parse().ok());
     let told = said.lines().skip(1).map(|line| {
         let leader: usize = field(line, "Leader: ").unwrap_or_else(|| panic!("nobody leads: {said}"));
@@ -94,7 +94,7 @@ fn create(address: SocketAddr, topic: &str) {
 }
 
 fn status(address: SocketAddr) -> (usize, i32) {
-    let status = said(address, QUORUM, &["describe", "--status"]);
+    let status = Tool::MetadataQuorum.said(address, &["describe", "--status"]);
     (value(&status, "LeaderId").parse().unwrap(), value(&status, "LeaderEpoch").parse().unwrap())
 }
 

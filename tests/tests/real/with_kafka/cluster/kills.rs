@@ -18,7 +18,7 @@ use ottla_core::rng::Rng;
 use ottla_tests::{client::RawClient, program::Program};
 use rustix::process::{Pid, Signal, kill_process};
 
-use super::{TOPICS, said};
+use super::Tool;
 use crate::{HOST, is_full, tools::kafka};
 
 const TOPIC: &str = "verified";
@@ -157,7 +157,7 @@ fn what_was_acknowledged_outlives_every_kill() {
     let mut host = Program::spawn_commanded(&mut command);
     let addresses = host.addresses().to_vec();
     let replicated = ["--partitions", "3", "--replication-factor", "3", "--config", "min.insync.replicas=2"];
-    said(addresses[0], TOPICS, &[&["--create", "--topic", TOPIC][..], &replicated].concat());
+    Tool::Topics.said(addresses[0], &[&["--create", "--topic", TOPIC][..], &replicated].concat());
     wait_until_whole(&addresses, TOPIC);
 
     let producer = Producer::start(&addresses);

@@ -14,13 +14,8 @@ use super::{
         apache::{apache, apache_log_dir},
         tools::told,
     },
-    TOPICS, said, start,
+    Tool, start,
 };
-
-const REASSIGN: &str = "org.apache.kafka.tools.reassign.ReassignPartitionsCommand";
-const ELECT: &str = "org.apache.kafka.tools.LeaderElectionCommand";
-const LOG_DIRS: &str = "org.apache.kafka.tools.LogDirsCommand";
-const CONFIGS: &str = "org.apache.kafka.tools.ConfigCommand";
 
 /// The file that moves partition 0 of `topic`.
 fn plan(topic: &str, replicas: &str) -> tempfile::NamedTempFile {
@@ -42,24 +37,25 @@ fn what_stays_is_told_as_apache_kafka_does() {
     let host = start();
     let (stays, goes) = (plan("stays", "1"), plan("stays", "9"));
     let [stays, goes] = [&stays, &goes].map(|file| ["--reassignment-json-file", file.path().to_str().unwrap()]);
-    let steps: [(&str, &[&str]); 9] = [
-        (TOPICS, &["--create", "--topic", "stays", "--replica-assignment", "1"]),
-        (REASSIGN, &[&stays[..], &["--execute"]].concat()),
-        (REASSIGN, &[&stays[..], &["--verify"]].concat()),
-        (REASSIGN, &[&goes[..], &["--execute"]].concat()),
-        (REASSIGN, &[&stays[..], &["--cancel"]].concat()),
-        (REASSIGN, &["--list"]),
-        (ELECT, &["--election-type", "preferred", "--topic", "stays", "--partition", "0"]),
-        (ELECT, &["--election-type", "unclean", "--topic", "stays", "--partition", "0"]),
-        (ELECT, &["--election-type", "preferred", "--topic", "stays", "--partition", "7"]),
+    let steps: [(Tool, &[&str]); 9] = [
+        (Tool::Topics, &["--create", "--topic", "stays", "--replica-assignment", "1"]),
+        (Tool::ReassignPartitions, &[&stays[..], &["--execute"]].concat()),
+        (Tool::ReassignPartitions, &[&stays[..], &["--verify"]].concat()),
+        (Tool::ReassignPartitions, &[&goes[..], &["--execute"]].concat()),
+        (Tool::ReassignPartitions, &[&stays[..], &["--cancel"]].concat()),
+        (Tool::ReassignPartitions, &["--list"]),
+        (Tool::LeaderElection, &["--election-type", "preferred", "--topic", "stays", "--partition", "0"]),
+        (Tool::LeaderElection, &["--election-type", "unclean", "--topic", "stays", "--partition", "0"]),
+        (Tool::LeaderElection, &["--election-type", "preferred", "--topic", "stays", "--partition", "7"]),
     ];
     let ask = |address: SocketAddr| settled(told(address, &steps));
     let (ours, theirs) = (ask(host.addresses()[1]), ask(apache()));
     for (ours, theirs) in ours.iter().zip(&theirs) {
         assert_eq!(ours, theirs);
     }
-    let described = said(host.addresses()[2], LOG_DIRS, &["--describe", "--broker-list", "1", "--topic-list", "stays"]);
-    let theirs = said(apache(), LOG_DIRS, &["--describe", "--broker-list", "1", "--topic-list", "stays"]);
+    let described =
+        Tool::LogDirs.said(host.addresses()[2], &["--describe", "--broker-list", "1", "--topic-list", "stays"]);
+    let theirs = Tool::LogDirs.said(apache(), &["--describe", "--broker-list", "1", "--topic-list", "stays"]);
     assert_eq!(without_path(&described), without_path(&theirs));
     host.stop();
 }
@@ -75,7 +71,7 @@ fn without_path(said: &str) -> String {
 
 /// The line of `kafka-topics --describe` for partition 0, from its leader on, in-sync replicas in order.
 fn placed(address: SocketAddr, topic: &str) -> String {
-    let said = said(address, TOPICS, &["--describe", "--topic", topic]);
+    let said = Tool::Topics.said(address, &["--describe", "--topic", topic]);
     let field = |label: &str| {
         let found = said.split(['\t', '\n']).find_map(|word| word.strip_prefix(label));
         found.unwrap_or_else(|| panic!("no {label} in {said}")).trim().to_owned()
@@ -90,21 +86,22 @@ fn placed(address: SocketAddr, topic: &str) -> String {
 fn a_partition_moves_and_its_preferred_leader_leads() {
     let host = start();
     let [first, second, third] = host.addresses()[..] else { panic!("three brokers") };
-    said(first, TOPICS, &["--create", "--topic", "goes", "--replica-assignment", "1:2"]);
+    Tool::Topics.said(first, &["--create", "--topic", "goes", "--replica-assignment", "1:2"]);
     assert_eq!(placed(second, "goes"), "1 of 1,2, in sync 1,2");
     for (replicas, after) in [("3,2", "3 of 3,2, in sync 2,3"), ("2,3", "3 of 2,3, in sync 2,3")] {
         let plan = plan("goes", replicas);
         let file = ["--reassignment-json-file", plan.path().to_str().unwrap()];
-        let begun = said(second, REASSIGN, &[&file[..], &["--execute"]].concat());
+        let begun = Tool::ReassignPartitions.said(second, &[&file[..], &["--execute"]].concat());
         assert!(begun.ends_with("Successfully started partition reassignment for goes-0\n"), "{begun}");
         let is_over = || {
-            let status = said(third, REASSIGN, &[&file[..], &["--verify"]].concat());
+            let status = Tool::ReassignPartitions.said(third, &[&file[..], &["--verify"]].concat());
             status.contains("Reassignment of partition goes-0 is completed.")
         };
         assert!((0..20).any(|_| is_over()), "it does not end");
         assert_eq!(placed(first, "goes"), after);
     }
-    let elected = said(first, ELECT, &["--election-type", "preferred", "--topic", "goes", "--partition", "0"]);
+    let elected =
+        Tool::LeaderElection.said(first, &["--election-type", "preferred", "--topic", "goes", "--partition", "0"]);
     assert_eq!(elected, "Successfully completed leader election (PREFERRED) for partitions goes-0\n");
     assert_eq!(placed(third, "goes"), "2 of 2,3, in sync 2,3");
     host.stop();
@@ -115,7 +112,7 @@ fn a_partition_moves_and_its_preferred_leader_leads() {
 fn a_throttled_move_takes_its_time() {
     let host = start();
     let [first, second, _] = host.addresses()[..] else { panic!("three brokers") };
-    said(first, TOPICS, &["--create", "--topic", "slow", "--replica-assignment", "1"]);
+    Tool::Topics.said(first, &["--create", "--topic", "slow", "--replica-assignment", "1"]);
     let mut leader = RawClient::connect(first).unwrap();
     for _ in 0..8 {
         let records = frames::batch(1, &[&[7; 1 << 19]]);
@@ -124,12 +121,15 @@ fn a_throttled_move_takes_its_time() {
     let plan = plan("slow", "2");
     let file = ["--reassignment-json-file", plan.path().to_str().unwrap()];
     let begun = Instant::now();
-    let said_of_it = said(second, REASSIGN, &[&file[..], &["--execute", "--throttle", "500000"]].concat());
+    let said_of_it =
+        Tool::ReassignPartitions.said(second, &[&file[..], &["--execute", "--throttle", "500000"]].concat());
     assert!(said_of_it.contains("The inter-broker throttle limit was set to 500000 B/s"), "{said_of_it}");
-    let throttles = |entity: &[&str]| said(first, CONFIGS, &[&["--describe"], entity].concat()).contains("throttled");
+    let throttles =
+        |entity: &[&str]| Tool::Configs.said(first, &[&["--describe"], entity].concat()).contains("throttled");
     let (topic, broker) = (["--topic", "slow"], ["--broker", "1"]);
     assert!(throttles(&topic) && throttles(&broker));
-    let is_over = || said(first, REASSIGN, &[&file[..], &["--verify"]].concat()).contains("slow-0 is completed.");
+    let is_over =
+        || Tool::ReassignPartitions.said(first, &[&file[..], &["--verify"]].concat()).contains("slow-0 is completed.");
     assert!((0..60).any(|_| is_over()), "it does not end");
     assert!(begun.elapsed() > Duration::from_secs(2), "{:?}", begun.elapsed());
     assert!(!throttles(&topic) && !throttles(&broker));

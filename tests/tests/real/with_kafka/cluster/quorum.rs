@@ -5,10 +5,8 @@ use std::{
     time::{Duration, SystemTime},
 };
 
-use super::{super::apache::apache_cluster, Both, CLUSTER, FEATURES, QUORUM, STATUS, value};
-use crate::tools::{kafka, run};
+use super::{super::apache::apache_cluster, Both, STATUS, Tool, value};
 
-const VERSIONS: &str = "org.apache.kafka.tools.BrokerApiVersionsCommand";
 const REPLICATION: &[&str] = &["describe", "--replication"];
 /// Labels of a status behind which each cluster has numbers of its own.
 const NUMBERS: &[&str] = &["LeaderEpoch", "HighWatermark", "MaxFollowerLag", "MaxFollowerLagTimeMs"];
@@ -25,8 +23,8 @@ fn without_ports(text: &str, before: &str) -> String {
 #[test]
 fn the_quorum_is_told_by_any_broker() {
     let both = Both::start();
-    let statuses = both.said(0, QUORUM, STATUS);
-    let ids = both.said(1, CLUSTER, &["cluster-id"]);
+    let statuses = both.said(0, Tool::MetadataQuorum, STATUS);
+    let ids = both.said(1, Tool::Cluster, &["cluster-id"]);
     let settled = [0, 1].map(|side| {
         let status = &statuses[side];
         assert_eq!(ids[side], format!("Cluster ID: {}\n", value(status, "ClusterId")));
@@ -45,10 +43,10 @@ fn the_quorum_is_told_by_any_broker() {
         status.lines().map(row).collect::<Vec<_>>()
     });
     assert_eq!(settled[0], settled[1]);
-    let replications = both.said(2, QUORUM, REPLICATION);
+    let replications = both.said(2, Tool::MetadataQuorum, REPLICATION);
     let [ours, theirs] = [0, 1].map(|side| replicas(&replications[side], value(&statuses[side], "LeaderId")));
     assert_eq!(ours, theirs);
-    both.0.stop();
+    both.ours.stop();
 }
 
 /// The columns, then each member with its log dir and what it is. The leader stands first, and is whoever it is.
@@ -87,7 +85,7 @@ fn features(told: &str) -> Vec<Vec<String>> {
 #[test]
 fn features_are_at_the_levels_of_apache_kafka() {
     let both = Both::start();
-    let [ours, mut theirs] = both.said(0, FEATURES, &["describe"]).map(|told| features(&told));
+    let [ours, mut theirs] = both.said(0, Tool::Features, &["describe"]).map(|told| features(&told));
     theirs.retain(|row| !NOT_BUILT.contains(&&*row[0]));
     for row in theirs.iter_mut().filter(|row| row[0] == "metadata.version") {
         // No log of an older cluster is written here.
@@ -96,30 +94,28 @@ fn features_are_at_the_levels_of_apache_kafka() {
     assert_eq!(ours, theirs);
 
     let refused = both.addresses(1).map(|address| {
-        let mut command = kafka(FEATURES);
-        command.args(["--bootstrap-server", &address.to_string(), "upgrade", "--feature", "nonsense=1"]);
-        let output = run(&mut command, b"");
-        (output.status.code(), without_ports(&(output.text() + &output.stderr), "Local controller "))
+        let ended = Tool::Features.ask(address, &["upgrade", "--feature", "nonsense=1"]);
+        (ended.code, without_ports(&ended.all(), "Local controller "))
     });
     assert_eq!(refused[0], refused[1]);
     for (verb, level) in [("downgrade", 0), ("upgrade", 1)] {
         let feature = format!("eligible.leader.replicas.version={level}");
-        let changed = both.said(1, FEATURES, &[verb, "--feature", &feature]);
+        let changed = both.said(1, Tool::Features, &[verb, "--feature", &feature]);
         assert_eq!(changed[0], changed[1]);
-        let [ours, _] = both.said(2, FEATURES, &["describe"]);
+        let [ours, _] = both.said(2, Tool::Features, &["describe"]);
         assert_eq!(features(&ours)[0][3], level.to_string(), "{ours}");
     }
-    both.0.stop();
+    both.ours.stop();
 }
 
 #[test]
 fn every_broker_and_what_it_serves_is_told() {
     let both = Both::start();
-    let endpoints = both.said(1, CLUSTER, &["list-endpoints", "--include-fenced-brokers"]);
+    let endpoints = both.said(1, Tool::Cluster, &["list-endpoints", "--include-fenced-brokers"]);
     assert_eq!(without_ports(&endpoints[0], "127.0.0.1 "), without_ports(&endpoints[1], "127.0.0.1 "));
 
-    let [ours, theirs] = both.said(2, VERSIONS, &[]);
-    for (told, addresses) in [(&ours, both.0.addresses()), (&theirs, apache_cluster())] {
+    let [ours, theirs] = both.said(2, Tool::BrokerApiVersions, &[]);
+    for (told, addresses) in [(&ours, both.ours.addresses()), (&theirs, apache_cluster())] {
         for (id, address) in (1..).zip(addresses) {
             let head = format!("{address} (id: {id} rack: null isFenced: false) -> (");
             assert!(told.lines().any(|line| line == head), "no `{head}` in {told}");
@@ -131,5 +127,5 @@ fn every_broker_and_what_it_serves_is_told() {
     };
     let (ours, theirs) = (usable(&ours), usable(&theirs));
     assert!(ours.len() >= 40 && ours.is_subset(&theirs), "{} {:?}", ours.len(), ours.difference(&theirs));
-    both.0.stop();
+    both.ours.stop();
 }

@@ -7,11 +7,9 @@ use std::{
 
 use super::{
     super::{apache::apache_cluster, tools::told},
-    Both, TOPICS, said, start,
+    Both, Tool, start,
 };
 use crate::tools::{kafka, run};
-
-const OFFSETS: &str = "org.apache.kafka.tools.GetOffsetShell";
 
 /// Without the order of replicas. Gives how many partitions each leads.
 fn without_leaders(said: &[String]) -> (String, BTreeMap<String, usize>) {
@@ -47,27 +45,27 @@ fn topics_are_described_as_apache_kafka_does() {
     ];
     let ask = |addresses: &[SocketAddr]| {
         let each = steps.iter().zip(addresses.iter().cycle());
-        each.flat_map(|(step, address)| told(*address, &[(TOPICS, step)])).collect::<Vec<_>>()
+        each.flat_map(|(step, address)| told(*address, &[(Tool::Topics, step)])).collect::<Vec<_>>()
     };
-    let (ours, leaders) = without_leaders(&ask(both.0.addresses()));
+    let (ours, leaders) = without_leaders(&ask(both.ours.addresses()));
     assert_eq!(ours, without_leaders(&ask(apache_cluster())).0);
     // Six partitions, and then nine.
     assert_eq!(leaders.into_iter().collect::<Vec<_>>(), ["1", "2", "3"].map(|id| (id.to_owned(), 5)));
-    both.0.stop();
+    both.ours.stop();
 }
 
 #[test]
 fn records_go_through_all_three_brokers() {
     let host = start();
     let [first, second, third] = host.addresses()[..] else { panic!("three brokers") };
-    said(second, TOPICS, &["--create", "--topic", "spread", "--partitions", "3"]);
+    Tool::Topics.said(second, &["--create", "--topic", "spread", "--partitions", "3"]);
     let lines: Vec<String> = (0..300).map(|number| format!("key-{number}:value {number}")).collect();
     let mut producer = kafka("org.apache.kafka.tools.ConsoleProducer");
     producer.args(["--bootstrap-server", &first.to_string(), "--topic", "spread"]);
     producer.args(["--reader-property", "parse.key=true", "--reader-property", "key.separator=:"]);
     run(&mut producer, (lines.join("\n") + "\n").as_bytes()).expect_success();
 
-    let ends = said(third, OFFSETS, &["--topic", "spread"]);
+    let ends = Tool::GetOffsets.said(third, &["--topic", "spread"]);
     let mut read = Vec::new();
     for (partition, line) in ends.lines().enumerate() {
         let count = line.strip_prefix(&format!("spread:{partition}:")).expect("partitions in order");

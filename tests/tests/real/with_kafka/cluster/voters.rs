@@ -7,11 +7,8 @@ use std::{
 
 use ottla_tests::program::Program;
 
-use super::{FEATURES, QUORUM, STATUS, TOPICS, said, value};
-use crate::{
-    HOST,
-    tools::{kafka, run},
-};
+use super::{STATUS, Tool, value};
+use crate::HOST;
 
 /// Ids and log dirs of those who vote, or observe.
 fn members(status: &str, label: &str) -> Vec<(i32, String)> {
@@ -29,23 +26,20 @@ fn ids(members: &[(i32, String)]) -> Vec<i32> {
 
 /// Why a tool does not do what it is asked.
 fn refused(address: SocketAddr, arguments: &[&str]) -> String {
-    let mut command = kafka(QUORUM);
-    let output = run(command.args(["--bootstrap-server", &address.to_string()]).args(arguments), b"");
-    assert!(!output.status.success(), "{}", output.text());
-    output.text() + &output.stderr
+    let ended = Tool::MetadataQuorum.ask(address, arguments);
+    assert!(ended.code != 0, "{}", ended.out);
+    ended.all()
 }
 
 /// The log names its voters from here on. Where one was elected just now, it has yet to hear of the others.
 fn name_voters(address: SocketAddr) {
     let begun = Instant::now();
     loop {
-        let mut command = kafka(FEATURES);
-        command.args(["--bootstrap-server", &address.to_string(), "upgrade", "--feature", "kraft.version=1"]);
-        let output = run(&mut command, b"");
-        if output.status.success() {
-            return assert_eq!(output.text(), "kraft.version was upgraded to 1.\n");
+        let ended = Tool::Features.ask(address, &["upgrade", "--feature", "kraft.version=1"]);
+        if ended.code == 0 {
+            return assert_eq!(ended.out, "kraft.version was upgraded to 1.\n");
         }
-        let said = output.text() + &output.stderr;
+        let said = ended.all();
         let is_early = said.contains("once the leader has heard of all of them");
         assert!(is_early && begun.elapsed() < Duration::from_secs(60), "{said}");
     }
@@ -56,7 +50,7 @@ fn one_broker_that_is_told_to_vote_is_a_quorum() {
     let dir = tempfile::tempdir().unwrap();
     let epochs = [(); 2].map(|()| {
         let host = Program::start(HOST, &["--voters", "1", "--port", "0", "--data", dir.path().to_str().unwrap()]);
-        let status = said(host.address(), QUORUM, STATUS);
+        let status = Tool::MetadataQuorum.said(host.address(), STATUS);
         assert_eq!((value(&status, "LeaderId"), ids(&members(&status, "CurrentVoters"))), ("1", vec![1]));
         host.stop();
         value(&status, "LeaderEpoch").parse::<i32>().unwrap()
@@ -76,11 +70,11 @@ fn voters_come_and_go_and_are_known_after_a_restart() {
     assert!(why.contains("UnsupportedVersionException"), "voters are configured: {why}");
 
     name_voters(first);
-    let before = said(second, QUORUM, STATUS);
+    let before = Tool::MetadataQuorum.said(second, STATUS);
     let (voters, observers) = (members(&before, "CurrentVoters"), members(&before, "CurrentObservers"));
     assert_eq!((ids(&voters), ids(&observers)), (vec![1, 2, 3], vec![4]), "{before}");
 
-    let added = said(second, QUORUM, &add);
+    let added = Tool::MetadataQuorum.said(second, &add);
     let directory = &observers[0].1;
     let told = format!("Added controller 4 with directory id {directory} and endpoints: CONTROLLER://127.0.0.1:");
     assert!(added.starts_with(&told), "{added}");
@@ -90,21 +84,21 @@ fn voters_come_and_go_and_are_known_after_a_restart() {
     let leader = value(&before, "LeaderId");
     let (_, directory) = voters.iter().find(|(id, _)| id.to_string() == leader).expect("a voter leads");
     let remove = ["remove-controller", "--controller-id", leader, "--controller-directory-id", directory];
-    let removed = said(fourth, QUORUM, &remove);
+    let removed = Tool::MetadataQuorum.said(fourth, &remove);
     assert_eq!(removed, format!("Removed KRaft controller {leader} with directory id {directory}\n"));
-    let after = said(third, QUORUM, STATUS);
+    let after = Tool::MetadataQuorum.said(third, STATUS);
     let left: Vec<i32> = (1..=4).filter(|id| id.to_string() != leader).collect();
     assert_eq!(ids(&members(&after, "CurrentVoters")), left, "{after}");
     assert_ne!(value(&after, "LeaderId"), leader, "who votes no more hands over");
     let why = refused(first, &remove);
     assert!(why.contains("VoterNotFoundException"), "{why}");
-    said(first, TOPICS, &["--create", "--topic", "decided", "--partitions", "4", "--replication-factor", "4"]);
+    Tool::Topics.said(first, &["--create", "--topic", "decided", "--partitions", "4", "--replication-factor", "4"]);
     host.stop();
 
     // The members' own ports are others now.
     let host = Program::start(HOST, &arguments);
-    let status = said(host.addresses()[0], QUORUM, STATUS);
+    let status = Tool::MetadataQuorum.said(host.addresses()[0], STATUS);
     assert_eq!(ids(&members(&status, "CurrentVoters")), left, "{status}");
-    assert_eq!(said(host.addresses()[3], TOPICS, &["--list"]), "decided\n");
+    assert_eq!(Tool::Topics.said(host.addresses()[3], &["--list"]), "decided\n");
     host.stop();
 }

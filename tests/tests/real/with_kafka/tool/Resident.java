@@ -1,0 +1,59 @@
+import java.io.ByteArrayOutputStream;
+import java.io.DataOutputStream;
+import java.io.InputStream;
+import java.io.PrintStream;
+import java.lang.reflect.InvocationTargetException;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Scanner;
+import org.apache.kafka.common.utils.internals.Exit;
+
+/**
+ * Runs the main methods of Apache Kafka's tools, one after the other, until its input ends.
+ *
+ * Reads a line of a class and its arguments, with a zero between them. Writes the exit code and then standard output and
+ * standard error, each behind its length; numbers have four bytes.
+ */
+public class Resident {
+    /** Leaves a tool where it would have ended its JVM. */
+    static class Exited extends Error {
+        final int code;
+
+        Exited(int code) {
+            this.code = code;
+        }
+    }
+
+    public static void main(String[] arguments) throws Exception {
+        var asked = new Scanner(System.in, StandardCharsets.UTF_8);
+        var answers = new DataOutputStream(System.out);
+        System.setIn(InputStream.nullInputStream());
+        Exit.setExitProcedure((code, message) -> { throw new Exited(code); });
+        while (asked.hasNextLine()) {
+            var words = asked.nextLine().split("\0", -1);
+            var out = new ByteArrayOutputStream();
+            var err = new ByteArrayOutputStream();
+            System.setOut(new PrintStream(out, true, StandardCharsets.UTF_8));
+            System.setErr(new PrintStream(err, true, StandardCharsets.UTF_8));
+            answers.writeInt(run(words[0], Arrays.copyOfRange(words, 1, words.length)));
+            for (var said : new byte[][] {out.toByteArray(), err.toByteArray()}) {
+                answers.writeInt(said.length);
+                answers.write(said);
+            }
+            answers.flush();
+        }
+        // A tool that failed may have left its client's threads behind.
+        System.exit(0);
+    }
+
+    static int run(String tool, String[] arguments) throws ReflectiveOperationException {
+        try {
+            Class.forName(tool).getMethod("main", String[].class).invoke(null, (Object) arguments);
+            return 0;
+        } catch (InvocationTargetException thrown) {
+            if (thrown.getCause() instanceof Exited exited) return exited.code;
+            thrown.getCause().printStackTrace();
+            return 1;
+        }
+    }
+}
