@@ -10,11 +10,14 @@ use ottla_core::{
     effect::{Address, NodeAnswer},
     ids::{BrokerId, Offset},
     log::{
+        MetaProperties,
+        aborted::AbortedTransactions,
         checkpoint,
         index::{OffsetIndex, TimeIndex},
         layout,
         producer_state::ProducerState,
     },
+    quorum::ElectionState,
     record::crc::crc32c,
 };
 
@@ -55,7 +58,7 @@ fn sealed_snapshot(body: &[u8]) -> Vec<u8> {
     [&1_i16.to_be_bytes()[..], &crc32c(&[body]).to_be_bytes(), body].concat()
 }
 
-/// Both indexes of a segment. What is read is a prefix of the file, and searching it finds nothing out of it.
+/// The indexes of a segment. What is read is a prefix of the file, and searching it finds nothing out of it.
 pub(super) fn indexes(bytes: &[u8]) {
     const LOG_BYTES: u64 = 1 << 24;
     if let Some(index) = OffsetIndex::decode(bytes, LOG_BYTES) {
@@ -69,6 +72,10 @@ pub(super) fn indexes(bytes: &[u8]) {
         }
     }
     if let Some(index) = TimeIndex::decode(bytes) {
+        let encoded = index.encode_from(0);
+        assert_eq!(encoded, bytes[..encoded.len()]);
+    }
+    if let Some(index) = AbortedTransactions::decode(bytes) {
         let encoded = index.encode_from(0);
         assert_eq!(encoded, bytes[..encoded.len()]);
     }
@@ -90,7 +97,14 @@ pub(super) fn checkpoints(bytes: &[u8]) {
     if let Some(epoch) = checkpoint::read_broker_epoch(bytes) {
         assert_eq!(checkpoint::read_broker_epoch(&checkpoint::write_broker_epoch(epoch)), Some(epoch));
     }
-    _ = std::str::from_utf8(bytes).map(layout::parse);
+    if let Some(properties) = MetaProperties::parse(bytes) {
+        assert_eq!(MetaProperties::parse(&properties.document()), Some(properties));
+    }
+    let Ok(text) = std::str::from_utf8(bytes) else { return };
+    if let Some(state) = ElectionState::parse(text) {
+        assert_eq!(ElectionState::parse(&state.document()), Some(state));
+    }
+    _ = layout::parse(text);
 }
 
 /// A whole log dir (S1, S2): a broker opens it and goes on, or says why not; what it opened

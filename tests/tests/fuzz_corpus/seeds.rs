@@ -11,6 +11,7 @@ use ottla_core::{
     effect::Listener,
     ids::{LEADER_EPOCH_MAX, OFFSET_MAX, TopicId},
     log::{
+        aborted::{AbortedTransaction, AbortedTransactions},
         checkpoint,
         index::{OffsetIndex, TimeIndex},
         layout,
@@ -127,6 +128,19 @@ fn add_log_dirs(add: &mut impl FnMut(&'static str, &str, Vec<u8>)) {
     }
     add("indexes", "offsets", offsets.encode_from(0).to_vec());
     add("indexes", "times", times.encode_from(0).to_vec());
+    let mut aborted = AbortedTransactions::default();
+    aborted.push(AbortedTransaction { producer_id: 7, first_offset: 3, last_offset: 5, last_stable_offset: 6 });
+    aborted.push(AbortedTransaction { producer_id: 8, first_offset: 6, last_offset: 9, last_stable_offset: 10 });
+    add("indexes", "aborted", aborted.encode_from(0).to_vec());
+    // As Kafka writes them, without a checksum of ours that would turn every change away.
+    let directory = "MDEyMzQ1Njc4OWFiY2RlZg";
+    add(
+        "checkpoints",
+        "meta-properties",
+        format!("cluster.id=c\ndirectory.id={directory}\nnode.id=1\nversion=1\n").into(),
+    );
+    let vote = format!(r#""votedId":3,"votedDirectoryId":"{directory}""#);
+    add("checkpoints", "quorum-state", format!(r#"{{"leaderId":2,"leaderEpoch":7,{vote},"data_version":1}}"#).into());
     add("checkpoints", "offsets", checkpoint::write_offsets([("a-0", 5), ("b.c-12", OFFSET_MAX)].into_iter()).to_vec());
     add("checkpoints", "offsets-of-nobody", b"0\n1\n 12 4\n".to_vec());
     add("checkpoints", "epochs", checkpoint::write_epochs(&[(0, 0), (3, 17)]).to_vec());
