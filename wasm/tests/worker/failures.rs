@@ -23,6 +23,21 @@ export function fail_puts_from(number, name) {
   };
 }
 export function mend_puts() { IDBObjectStore.prototype.put = put; }
+const { setTimeout: wait } = globalThis;
+let isHeld = false;
+export function hold_in_haste(name) {
+  isHeld = true;
+  globalThis.setTimeout = (then, millis) => wait(then, millis / 100);
+  return new Promise(resolve => {
+    indexedDB.open(name).onsuccess = ({ target: { result: database } }) => {
+      const store = database.transaction('names', 'readwrite').objectStore('names');
+      const goOn = () => { if (isHeld) store.count().onsuccess = goOn; else database.close(); };
+      goOn();
+      resolve();
+    };
+  });
+}
+export function let_go() { isHeld = false; globalThis.setTimeout = wait; }
 export function make_later_version(name) {
   return new Promise((resolve, reject) => {
     const request = indexedDB.open(name, 1000);
@@ -34,6 +49,9 @@ export function make_later_version(name) {
 extern "C" {
     fn fail_puts_from(number: u32, name: &str);
     fn mend_puts();
+    /// Keeps a transaction of another connection open, while timers run a hundred times as fast.
+    async fn hold_in_haste(name: &str);
+    fn let_go();
     #[wasm_bindgen(catch)]
     async fn make_later_version(name: &str) -> Result<JsValue, JsValue>;
 }
@@ -85,6 +103,22 @@ async fn a_closed_database_says_so_and_takes_nothing() {
     assert!(storage.load("log".into(), 0, 4).await.is_err());
     let again = IdbStorage::open("closed", Durability::Strict).await.unwrap();
     assert_eq!(held(&again, "log").await, "kept");
+}
+
+/// It may still come about, so nothing is written behind it.
+#[wasm_bindgen_test]
+async fn a_transaction_that_does_not_end_is_unknown_and_closes_the_database() {
+    let storage = fresh("held").await;
+    storage.commit(vec![append("log", 0, b"kept")], true).await.unwrap();
+    hold_in_haste("held").await;
+    let committed = storage.commit(vec![append("log", 4, b" perhaps")], true).await;
+    let_go();
+    let why = committed.unwrap_err();
+    assert_eq!((why.outcome, why.kind), (Outcome::Unknown, StorageErrorKind::TimedOut));
+    let why = storage.commit(vec![append("log", 4, b" never")], true).await.unwrap_err();
+    assert_eq!(why.kind, StorageErrorKind::Gone);
+    let again = IdbStorage::open("held", Durability::Strict).await.unwrap();
+    assert!(matches!(&held(&again, "log").await[..], b"kept" | b"kept perhaps"));
 }
 
 /// I7: another tab deletes the cluster while it is open here.
