@@ -7,7 +7,6 @@
 //! from the image and the brokers' heartbeats alone, which no log has: who leads anew gives every broker a session's time.
 //! Until every node has a quorum, `catalog` stands in for all of it: one document of one broker's own.
 
-mod acls;
 mod activation;
 mod brokers;
 pub mod catalog;
@@ -36,7 +35,6 @@ mod topics;
 use std::time::Duration;
 
 pub use self::{
-    acls::{AccessControlFilter, AccessControlRule},
     brokers::BrokerRegistrationRequest,
     catalog::{Catalog, Change, NewTopic, Refused, Topic},
     config_edit::{ConfigEdit, ConfigOperation},

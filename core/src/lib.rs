@@ -24,6 +24,8 @@
 //! `core/invariants.md` has each invariant's sentence under its code (R10, S1); comments and tests name the code where they
 //! keep or check it. Why the house is built so: `core/decisions/`.
 
+#![forbid(unsafe_code)]
+
 // 0 words
 pub mod config;
 pub mod decider;

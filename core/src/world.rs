@@ -169,10 +169,6 @@ impl World {
         &self.visitors
     }
 
-    pub fn history(&self) -> &History {
-        &self.history
-    }
-
     pub fn steps(&self) -> u64 {
         self.steps
     }

@@ -112,10 +112,6 @@ impl Registration {
         self.broker_epoch
     }
 
-    pub fn incarnation(&self) -> IncarnationId {
-        self.incarnation
-    }
-
     /// What is to be said now, if it is time. An answer, or `on_unanswered`, is awaited then.
     pub fn say(&mut self, now: Instant) -> Option<Saying> {
         if self.next_at > now || self.life == Life::Left {

@@ -33,7 +33,7 @@ use crate::{
 
 /// Levels of features by their names; what is at 0 is not there.
 pub type Features = SortedMap<Arc<str>, i16>;
-pub type AccessControlEntries = SortedMap<AccessControlEntryId, AccessControlEntryRecord>;
+type AccessControlEntries = SortedMap<AccessControlEntryId, AccessControlEntryRecord>;
 
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Image {
@@ -98,10 +98,6 @@ impl Image {
 
     pub fn quotas(&self) -> &Quotas {
         &self.quotas
-    }
-
-    pub fn access_control_entries(&self) -> &AccessControlEntries {
-        &self.access_control_entries
     }
 
     /// The first id that no block holds.

@@ -1,12 +1,12 @@
 //! Each test sets a cluster up, asks one thing and looks at the records and the reply.
 
-mod acls_and_quotas;
 mod brokers;
 mod configs;
 mod elections;
 mod kafka;
 mod placement;
 mod property;
+mod quotas;
 mod reassign;
 mod topics;
 

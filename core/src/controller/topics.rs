@@ -136,16 +136,7 @@ impl Draft<'_> {
     }
 
     fn planned_by_hand(&self, new: &NewTopic) -> Result<Vec<PartitionRegistration>, Refused> {
-        let not_set = |what| {
-            let why = format!("A manual partition assignment was specified, but {what} was not set to -1.");
-            Err(Refused::new(ErrorCode::InvalidRequest, why))
-        };
-        if new.replication_factor != -1 {
-            return not_set("replication factor");
-        }
-        if new.partitions != -1 {
-            return not_set("numPartitions");
-        }
+        new.check_by_hand()?;
         let mut factor = None;
         let mut seen = SortedSet::new();
         for (index, replicas) in &new.assignments {

@@ -123,12 +123,6 @@ impl BatchHeader {
         self.producer_id >= 0
     }
 
-    /// Sequence of the last record. Sequences wrap from `i32::MAX` to 0 (`DefaultRecordBatch.incrementSequence`).
-    pub fn last_sequence(&self) -> Sequence {
-        let last = i64::from(self.base_sequence) + i64::from(self.last_offset_delta);
-        (last % (i64::from(i32::MAX) + 1)) as i32
-    }
-
     pub(super) fn set_timestamp_type(&mut self, kind: TimestampType) {
         match kind {
             TimestampType::CreateTime => self.attributes &= !TIMESTAMP_TYPE_BIT,

@@ -32,7 +32,7 @@ fn the_layout_is_kafkas() {
     assert_eq!(&bytes[12..17], [0, 0, 0, 9, 2]);
     assert_eq!(&bytes[17..21], crc::crc32c(&[&bytes[21..]]).to_be_bytes());
     assert_eq!(&bytes[61..], [22, 0, 0, 0, 2, b'k', 2, b'v', 2, 2, b'h', 1]);
-    assert_eq!(batch.header().last_sequence(), 5);
+    assert_eq!(batch.header().base_sequence + batch.header().last_offset_delta, 5);
 }
 
 #[test]

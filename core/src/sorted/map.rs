@@ -93,10 +93,6 @@ impl<K, V> SortedMap<K, V> {
         self.iter().next()
     }
 
-    pub fn last_key_value(&self) -> Option<(&K, &V)> {
-        self.iter().next_back()
-    }
-
     pub fn pop_first(&mut self) -> Option<(K, V)> {
         (self.len > 0).then(|| self.take(Place { chunk: 0, entry: 0 }))
     }

@@ -67,7 +67,7 @@ fn compare(map: &SortedMap<u16, Large>, model: &BTreeMap<u16, Large>) {
     assert_eq!((map.len(), map.is_empty()), (model.len(), model.is_empty()));
     assert!(map.iter().eq(model) && map.iter().rev().eq(model.iter().rev()));
     assert!(map.clone().into_iter().eq(model.clone()));
-    assert_eq!((map.first_key_value(), map.last_key_value()), (model.first_key_value(), model.last_key_value()));
+    assert_eq!((map.first_key_value(), map.iter().next_back()), (model.first_key_value(), model.last_key_value()));
     for key in 0..152 {
         assert_eq!(map.get(&key), model.get(&key));
         let to = key + 13;

@@ -16,7 +16,6 @@ const PLACES: &[(&[&str], &[&str], &str)] = &[
         "messages are built and read in broker and client only, and looked at in the world: below them speak in types of your own",
     ),
     (PRINTS, &[], "core prints nothing: note an event of trace/event.rs"),
-    (&["unsafe"], &[], "core is safe code only"),
 ];
 
 /// A test may say what it did.

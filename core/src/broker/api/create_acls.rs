@@ -7,7 +7,7 @@
 //! - 2 flexible · 3 users as resources
 //!
 //! Differs from Kafka
-//! - There is no authorizer to be configured. The controller can keep such entries, and nobody goes by them.
+//! - There is no authorizer to be configured.
 
 use kafka_wire::{CreateAclsRequest, CreateAclsResponse, create_acls_response::AclCreationResult};
 

@@ -14,7 +14,7 @@ fn told(is_caught_up: bool, is_fenced: bool, should_shut_down: bool) -> Result<H
 fn running() -> (Registration, Rng) {
     let (mut registration, mut rng) = begun();
     registration.say(START);
-    registration.on_registered(&mut rng, START, (registration.incarnation(), Ok(12)));
+    registration.on_registered(&mut rng, START, (registration.incarnation, Ok(12)));
     for answer in [told(true, true, false), told(true, false, false)] {
         assert!(registration.say(START).is_some());
         assert!(registration.on_heartbeat(&mut rng, START, (12, answer)));
@@ -26,10 +26,10 @@ fn running() -> (Registration, Rng) {
 #[test]
 fn it_registers_catches_up_and_is_unfenced() {
     let (mut registration, mut rng) = begun();
-    let incarnation = registration.incarnation();
+    let incarnation = registration.incarnation;
     assert_eq!(registration.say(START), Some(Saying::Register { incarnation }));
     assert_eq!(registration.say(START), None);
-    registration.on_registered(&mut rng, START, (registration.incarnation(), Ok(12)));
+    registration.on_registered(&mut rng, START, (registration.incarnation, Ok(12)));
     let heartbeat = |want_fence| Some(Saying::Heartbeat { broker_epoch: 12, want_fence, want_shut_down: false });
     assert_eq!(registration.say(START), heartbeat(true));
     assert!(!registration.on_heartbeat(&mut rng, START, (12, told(false, true, false))));
@@ -53,11 +53,11 @@ fn one_that_was_silent_asks_to_be_unfenced_again() {
 #[test]
 fn one_that_is_forgotten_registers_as_another() {
     let (mut registration, mut rng) = running();
-    let before = registration.incarnation();
+    let before = registration.incarnation;
     registration.say(START);
     registration.on_heartbeat(&mut rng, START, (12, Err(ErrorCode::StaleBrokerEpoch)));
     assert_eq!((registration.life(), registration.broker_epoch()), (Life::Unregistered, -1));
-    assert_ne!(registration.incarnation(), before);
+    assert_ne!(registration.incarnation, before);
 }
 
 #[test]
@@ -91,11 +91,11 @@ fn who_does_not_hear_says_it_again() {
 #[test]
 fn what_an_earlier_run_is_told_is_nothing_to_the_next() {
     let (mut registration, mut rng) = running();
-    let earlier = registration.incarnation();
+    let earlier = registration.incarnation;
     registration.begin_anew(&mut rng, START);
     assert!(!registration.on_registered(&mut rng, START, (earlier, Ok(12))));
     assert!(!registration.on_heartbeat(&mut rng, START, (12, told(true, false, false))));
     assert_eq!((registration.life(), registration.broker_epoch()), (Life::Unregistered, -1));
-    let incarnation = registration.incarnation();
+    let incarnation = registration.incarnation;
     assert_eq!(registration.say(START), Some(Saying::Register { incarnation }));
 }

@@ -21,6 +21,19 @@ pub struct NewTopic {
     pub overrides: SortedMap<String, String>,
 }
 
+impl NewTopic {
+    /// Whoever says where each partition lies says no numbers beside that.
+    pub(in crate::controller) fn check_by_hand(&self) -> Result<(), Refused> {
+        let what = match (self.replication_factor, self.partitions) {
+            (-1, -1) => return Ok(()),
+            (-1, _) => "numPartitions",
+            _ => "replication factor",
+        };
+        let why = format!("A manual partition assignment was specified, but {what} was not set to -1.");
+        Err(Refused::new(ErrorCode::InvalidRequest, why))
+    }
+}
+
 /// Kafka's rule for names (`Topic.validate`): one to 249 of ASCII letters, digits, `.`, `_` and `-`, but not `.` or `..`.
 pub fn check_topic_name(name: &str) -> Result<(), Refused> {
     let refuse =
@@ -79,16 +92,7 @@ impl Catalog {
 
     fn planned_partitions(&self, new: &NewTopic) -> Result<i32, Refused> {
         if !new.assignments.is_empty() {
-            let not_set = |what| {
-                let why = format!("A manual partition assignment was specified, but {what} was not set to -1.");
-                Err(Refused::new(ErrorCode::InvalidRequest, why))
-            };
-            if new.replication_factor != -1 {
-                return not_set("replication factor");
-            }
-            if new.partitions != -1 {
-                return not_set("numPartitions");
-            }
+            new.check_by_hand()?;
             check_assignments(&new.assignments, 0, self.broker)?;
             return Ok(new.assignments.len() as i32);
         }

@@ -270,7 +270,7 @@ fn of_each_producer_the_last_batch_stays_without_its_records() {
     let batches = broker.batches();
     let of_producer: Vec<_> = batches.iter().map(Batch::header).filter(|header| header.producer_id == 5).collect();
     assert_eq!(of_producer.len(), 1);
-    assert_eq!((of_producer[0].record_count, of_producer[0].last_sequence()), (0, 1));
+    assert_eq!((of_producer[0].record_count, of_producer[0].base_sequence + of_producer[0].last_offset_delta), (0, 1));
     // Nothing is left but the batches.
     let gone: Vec<_> = broker.world.disk.names().into_iter().filter(|name| name.ends_with(".snapshot")).collect();
     let remove: Vec<_> = gone.into_iter().map(|file| WriteOp::Remove { file }).collect();

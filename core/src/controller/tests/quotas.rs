@@ -1,54 +1,5 @@
 use super::*;
 
-fn rule(name: &str, pattern_type: i8) -> AccessControlRule {
-    AccessControlRule {
-        resource_type: 2,
-        resource_name: name.into(),
-        pattern_type,
-        principal: "User:a".into(),
-        host: "*".into(),
-        operation: 3,
-        permission_type: 3,
-    }
-}
-
-fn filter(name: Option<&str>, pattern_type: i8) -> AccessControlFilter {
-    AccessControlFilter {
-        resource_type: 1,
-        resource_name: name.map(Into::into),
-        pattern_type,
-        principal: None,
-        host: None,
-        operation: 1,
-        permission_type: 1,
-    }
-}
-
-#[test]
-fn entries_are_created_once_and_deleted_by_filters() {
-    let mut cluster = Cluster::new();
-    let all = [rule("*", 3), rule("te", 4), rule("test", 3), rule("test", 3), rule("", 3), rule("x", 2)];
-    let decision = cluster.controller.create_acls(&mut cluster.rng, &all);
-    let (records, reply) = cluster.carry_out(decision);
-    assert_eq!(records.len(), 3);
-    assert_eq!(reply.iter().map(Result::is_ok).collect::<Vec<_>>(), [true, true, true, true, false, false]);
-    let deleted = |cluster: &Cluster, filter| {
-        let deleted = cluster.controller.delete_acls(&[filter]).reply.remove(0).unwrap();
-        let mut names: Vec<_> = deleted.into_iter().map(|rule| rule.resource_name.to_string()).collect();
-        names.sort_unstable();
-        names
-    };
-    assert_eq!(deleted(&cluster, filter(None, 1)).len(), 3);
-    assert_eq!(deleted(&cluster, filter(Some("test"), 3)), ["test"]);
-    assert_eq!(deleted(&cluster, filter(Some("test"), 2)), ["*", "te", "test"], "whatever the name falls under");
-    assert_eq!(deleted(&cluster, filter(Some("tea"), 2)), ["*", "te"]);
-    let decision = cluster.controller.delete_acls(&[filter(None, 1), filter(None, 1), filter(None, 0)]);
-    let (records, reply) = cluster.carry_out(decision);
-    assert_eq!((records.len(), reply[1].as_ref().unwrap().len()), (3, 0), "each goes once");
-    assert_eq!(error(&reply[2]), ErrorCode::InvalidRequest);
-    assert!(cluster.image().access_control_entries().is_empty());
-}
-
 fn quota(subject: &[(&str, Option<&str>)], key: &str, value: Option<f64>) -> QuotaAlteration {
     let subject = subject.iter().map(|(kind, name)| (text(kind), name.map(text)));
     QuotaAlteration { subject: subject.collect(), edits: vec![QuotaEdit { key: key.into(), value }] }
