@@ -2,6 +2,12 @@
 
 use std::fmt;
 
+use base64::{
+    Engine,
+    alphabet::URL_SAFE,
+    engine::{GeneralPurpose, general_purpose::NO_PAD},
+};
+
 /// Position of a record in a partition. Kafka's signed 64 bits; -1 means "none" only on the wire.
 pub type Offset = i64;
 /// Number of a leader's term for one partition. Starts at 0, only rises.
@@ -94,34 +100,15 @@ impl DirectoryId {
     pub const LOST: Self = Self([0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 2]);
 }
 
-const ALPHABET: &[u8; 64] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
+/// The last of 22 letters has four bits to spare, which Java does not look at.
+const UUID_TEXT: GeneralPurpose = GeneralPurpose::new(&URL_SAFE, NO_PAD.with_decode_allow_trailing_bits(true));
 
 fn parse_uuid(text: &str) -> Option<[u8; 16]> {
-    let mut bits: u128 = 0;
-    if text.len() != 22 {
-        return None;
-    }
-    for (index, byte) in text.bytes().enumerate() {
-        let six = ALPHABET.iter().position(|&letter| letter == byte)? as u128;
-        // 22 letters hold 132 bits; the last letter carries only its upper two.
-        bits = match index {
-            21 => (bits << 2) | (six >> 4),
-            _ => (bits << 6) | six,
-        };
-    }
-    Some(bits.to_be_bytes())
+    UUID_TEXT.decode(text).ok()?.try_into().ok()
 }
 
 fn print_uuid(bytes: [u8; 16], f: &mut fmt::Formatter<'_>) -> fmt::Result {
-    let bits = u128::from_be_bytes(bytes);
-    for index in 0..22_u32 {
-        let six = match index {
-            21 => (bits << 4) & 63,
-            _ => (bits >> (122 - 6 * index)) & 63,
-        };
-        write!(f, "{}", ALPHABET[six as usize] as char)?;
-    }
-    Ok(())
+    f.write_str(&UUID_TEXT.encode(bytes))
 }
 
 /// One partition of one topic, by the topic's identity.

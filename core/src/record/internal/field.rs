@@ -2,6 +2,7 @@
 
 use std::{fmt::Write, sync::Arc};
 
+use base64::{Engine, prelude::BASE64_STANDARD};
 use bytes::Bytes;
 
 use super::reader::{Malformed, Reader, put_length};
@@ -189,15 +190,9 @@ impl Field for Bytes {
         put_length(bytes, Some(self.len()));
         bytes.extend_from_slice(self);
     }
-    /// In base64.
     fn print(&self, text: &mut String) {
-        const LETTERS: &[u8; 64] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
         text.push('"');
-        for three in self.chunks(3) {
-            let bits = (0..3).fold(0, |bits, at| bits << 8 | usize::from(*three.get(at).unwrap_or(&0)));
-            let letter = |at: usize| if at <= three.len() { LETTERS[bits >> (18 - 6 * at) & 63] } else { b'=' };
-            text.extend((0..4).map(letter).map(char::from));
-        }
+        BASE64_STANDARD.encode_string(self, text);
         text.push('"');
     }
     #[cfg(test)]
