@@ -17,6 +17,21 @@ impl Instant {
     }
 }
 
+/// The span that a message or a record gives in milliseconds. One below zero is none.
+pub fn span(millis: i32) -> Duration {
+    Duration::from_millis(millis.max(0) as u64)
+}
+
+/// A span in whole milliseconds, as messages and records give it: 24 days at most.
+pub fn millis(span: Duration) -> i32 {
+    i32::try_from(span.as_millis()).unwrap_or(i32::MAX)
+}
+
+/// A span in whole milliseconds, as it lies between two timestamps.
+pub fn long_millis(span: Duration) -> i64 {
+    i64::try_from(span.as_millis()).unwrap_or(i64::MAX)
+}
+
 /// The earlier of two deadlines, where there are any.
 pub fn sooner(one: Option<Instant>, other: Option<Instant>) -> Option<Instant> {
     match (one, other) {

@@ -78,6 +78,7 @@ use crate::{
     effect::{Frame, Listener},
     error::ErrorCode,
     ids::{ConnectionId, RequestId},
+    time,
     trace::{Event, event::CloseReason},
     turn::Turn,
     wire::{Api, message},
@@ -148,7 +149,7 @@ impl Ask {
         let Some(answers) = self.commit_answers(errors, response) else {
             return Handled::Close(CloseReason::Unencodable);
         };
-        let timeout = Duration::from_millis(timeout_ms.max(0) as u64);
+        let timeout = time::span(timeout_ms);
         Handled::AfterCommit { version, timeout, answers }
     }
 

@@ -11,15 +11,8 @@ pub(super) mod incremental_alter_configs;
 pub(super) mod list_groups;
 pub(super) mod list_offsets;
 
-use std::time::Duration;
-
 use super::{ClientError, question::ConfigResource};
 use crate::error::ErrorCode;
-
-/// How long the broker may take, as requests say it.
-fn millis(timeout: Duration) -> i32 {
-    timeout.as_millis().min(i32::MAX as u128) as i32
-}
 
 /// The number and the name of a resource (`ConfigResource.Type`).
 fn resource_name(resource: &ConfigResource) -> (i8, String) {

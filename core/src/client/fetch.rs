@@ -20,6 +20,7 @@ use crate::{
     effect::Frame,
     ids::Offset,
     record::{Batch, BatchError},
+    time,
 };
 
 pub(super) fn request(head: Head<'_>, from: &FetchFrom, place: &Place) -> Result<Frame, ClientError> {
@@ -38,7 +39,7 @@ pub(super) fn request(head: Head<'_>, from: &FetchFrom, place: &Place) -> Result
     }
     topic.partitions = vec![partition];
     let mut request = FetchRequest::default();
-    request.max_wait_ms = from.wait.as_millis().min(i32::MAX as u128) as i32;
+    request.max_wait_ms = time::millis(from.wait);
     request.min_bytes = number(from.bytes_min);
     request.max_bytes = number(from.bytes_max);
     request.topics = vec![topic];

@@ -11,8 +11,6 @@ pub(super) mod offset_fetch;
 pub(super) mod sync_group;
 pub(super) mod txn_offset_commit;
 
-use std::time::Duration;
-
 use kafka_wire_core::StrBytes;
 
 use super::question::PartitionOffset;
@@ -20,10 +18,6 @@ use crate::ids::PartitionIndex;
 
 /// What members of a classic group are, as they say (`ConsumerProtocol.PROTOCOL_TYPE`).
 const CONSUMERS: &str = "consumer";
-
-fn millis(time: Duration) -> i32 {
-    time.as_millis().min(i32::MAX as u128) as i32
-}
 
 /// Partitions of each topic together, in the order of the first of each.
 fn by_topic<T>(partitions: impl Iterator<Item = (String, T)>) -> impl Iterator<Item = (StrBytes, Vec<T>)> {

@@ -8,7 +8,7 @@ use crate::{
     ids::*,
     record::internal::{OffsetsRecord, offsets::OffsetCommitValue},
     sorted::SortedSet,
-    time::{Now, Timestamp},
+    time::{self, Now, Timestamp},
 };
 
 /// Of the records of one commit, metadata aside: each repeats the group's id, which the request has once (P3).
@@ -80,7 +80,7 @@ impl Coordinator {
             Err(ErrorCode::StaleMemberEpoch) if !committing.is_new => return Err(ErrorCode::IllegalGeneration),
             checked => checked?,
         }
-        let expire = committing.retention.map(|kept| Timestamp(now.wall.0.saturating_add(kept.as_millis() as i64)));
+        let expire = committing.retention.map(|kept| Timestamp(now.wall.0.saturating_add(time::long_millis(kept))));
         let (mut records, mut results) = (Vec::new(), Vec::new());
         for committed in offsets {
             // As Java counts a text.
@@ -193,7 +193,7 @@ impl Coordinator {
         let Some(since) = since else { return false };
         match value.expire_timestamp {
             Some(expire) => expire <= now.wall,
-            None => now.wall.0.saturating_sub(since.0) >= self.options.retention.as_millis() as i64,
+            None => now.wall.0.saturating_sub(since.0) >= time::long_millis(self.options.retention),
         }
     }
 

@@ -26,7 +26,7 @@ use crate::{
     effect::{FileName, Frame, WriteOp},
     ids::*,
     record::{Batch, BatchHeader, HEADER_BYTES},
-    time::Timestamp,
+    time::{self, Timestamp},
     trace::Event,
     turn::Turn,
 };
@@ -91,8 +91,8 @@ impl Compaction {
     ) -> Option<Self> {
         let now = turn.now.wall;
         let age = |time: Timestamp| now.0.saturating_sub(time.0);
-        let lag_min = i64::try_from(config.compaction_lag_min.as_millis()).unwrap_or(i64::MAX);
-        let lag_max = i64::try_from(config.compaction_lag_max.as_millis()).unwrap_or(i64::MAX);
+        let lag_min = time::long_millis(config.compaction_lag_min);
+        let lag_max = time::long_millis(config.compaction_lag_max);
         let ends = log.sealed.iter().skip(1).map(|next| next.base_offset()).chain([log.active.base_offset()]);
         // Without a lag nothing waits, not even for a record of the future.
         let is_ripe = |segment: &Segment| lag_min == 0 || !segment.has_records() || age(segment.latest()) >= lag_min;
@@ -111,7 +111,7 @@ impl Compaction {
         }
         let (topic, partition) = (log.id().topic, log.id().partition);
         turn.note(Event::CompactionBegun { topic, partition, from: cleaned_to, dirty, clean });
-        let kept = i64::try_from(config.delete_retention.as_millis()).unwrap_or(i64::MAX);
+        let kept = time::long_millis(config.delete_retention);
         let horizon = Timestamp(now.0.saturating_add(kept));
         let first = segments.iter().rposition(|segment| segment.base_offset() <= cleaned_to).unwrap_or(0);
         Some(Self {

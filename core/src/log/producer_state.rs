@@ -20,7 +20,7 @@ use crate::{
     ids::*,
     record::{BatchHeader, internal::TransactionMarker},
     sorted::{SortedMap, SortedSet},
-    time::Timestamp,
+    time::{self, Timestamp},
 };
 
 /// Batches remembered of each producer: as many as may be under way (`max.in.flight.requests.per.connection`).
@@ -240,7 +240,7 @@ impl ProducerState {
 
     /// Forgets producers that appended nothing for `producer.id.expiration.ms`.
     pub fn expire(&mut self, now: Timestamp) {
-        let expiration = i64::try_from(self.expiration.as_millis()).unwrap_or(i64::MAX);
+        let expiration = time::long_millis(self.expiration);
         let is_kept = |last: Timestamp| now.0.saturating_sub(last.0) < expiration;
         self.entries.retain(|_, entry| entry.transaction_start.is_some() || is_kept(entry.last_append));
         self.transactions.expire(is_kept);

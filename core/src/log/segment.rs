@@ -13,7 +13,7 @@ use crate::{
     ids::{Offset, TopicPartition},
     record::BatchHeader,
     rng::Rng,
-    time::Timestamp,
+    time::{self, Timestamp},
 };
 
 /// Positions are 31 bits in Kafka's indexes.
@@ -325,11 +325,10 @@ pub struct RollLimits {
 impl RollLimits {
     /// Of the segment that begins at `base`. Its jitter is drawn from which one it is, so that nothing has to be kept of it.
     pub fn new(config: &TopicConfig, id: TopicPartition, base: Offset, now: Timestamp) -> Self {
-        let millis = |time: Duration| i64::try_from(time.as_millis()).unwrap_or(i64::MAX);
         // The active segment is never compacted (KIP-354).
         let lag_max = if config.cleanup_policy.is_compacted { config.compaction_lag_max } else { Duration::MAX };
-        let age = millis(config.segment_age.min(lag_max));
-        let jitter_max = millis(config.segment_jitter).min(age);
+        let age = time::long_millis(config.segment_age.min(lag_max));
+        let jitter_max = time::long_millis(config.segment_jitter).min(age);
         let seed = u128::from_be_bytes(id.topic.0) as u64 ^ (id.partition as u64).rotate_right(20) ^ base as u64;
         let jitter = if jitter_max > 0 { Rng::new(seed).below(jitter_max as u64) as i64 } else { 0 };
         let bytes = u64::from(config.segment_bytes).min(SEGMENT_BYTES_MAX);

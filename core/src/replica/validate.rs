@@ -1,6 +1,11 @@
 //! What a leader takes from a client, and what it makes of it (Kafka's `LogValidator`).
 
-use crate::{config::TopicConfig, error::ErrorCode, record::*, time::Timestamp};
+use crate::{
+    config::TopicConfig,
+    error::ErrorCode,
+    record::*,
+    time::{self, Timestamp},
+};
 
 /// A batch as it will be kept, and when it was stamped if the topic wants that.
 #[derive(Debug)]
@@ -71,12 +76,11 @@ fn check_size(batch: &Batch, config: &TopicConfig) -> Result<(), AppendRefused> 
 }
 
 fn limits(config: &TopicConfig, now: Timestamp) -> BatchLimits {
-    let millis = |span: std::time::Duration| i64::try_from(span.as_millis()).unwrap_or(i64::MAX);
     match config.timestamp_type {
         TimestampType::CreateTime => BatchLimits {
             decompressed_bytes_max: DECOMPRESSED_BYTES_MAX,
-            timestamp_min: Timestamp(now.0.saturating_sub(millis(config.timestamp_before_max))),
-            timestamp_max: Timestamp(now.0.saturating_add(millis(config.timestamp_after_max))),
+            timestamp_min: Timestamp(now.0.saturating_sub(time::long_millis(config.timestamp_before_max))),
+            timestamp_max: Timestamp(now.0.saturating_add(time::long_millis(config.timestamp_after_max))),
         },
         // The producer's times are overwritten, whatever they are.
         TimestampType::LogAppendTime => BatchLimits::any_time(DECOMPRESSED_BYTES_MAX),

@@ -26,7 +26,7 @@ use crate::{
     ids::BrokerId,
     log::layout::METADATA_TOPIC,
     quorum::DescribedReplica,
-    time::{Instant, Now},
+    time::{self, Instant, Now},
     turn::Turn,
 };
 
@@ -115,7 +115,7 @@ fn partition(now: Now, version: i16, quorum: &DescribedQuorum) -> PartitionData 
 
 fn state(now: Now, version: i16, replica: &DescribedReplica) -> ReplicaState {
     let millis =
-        |at: Option<Instant>| at.map_or(-1, |at| now.wall.0.saturating_sub(now.monotonic.since(at).as_millis() as i64));
+        |at: Option<Instant>| at.map_or(-1, |at| now.wall.0.saturating_sub(time::long_millis(now.monotonic.since(at))));
     let mut state = ReplicaState::default();
     state.replica_id = replica.key.id.0;
     state.log_end_offset = replica.log_end.unwrap_or(-1);

@@ -57,7 +57,7 @@ use crate::{
         Sight,
         fetch_session::{FetchContext, FetchKey, FetchPosition, FetchSessions, SessionAsk, SessionReader, TopicKey},
     },
-    time::Instant,
+    time::{self, Instant},
     trace::Event,
     turn::Turn,
     wire::fetch::{FetchAnswer, FetchedPartition, FetchedTopic},
@@ -177,7 +177,7 @@ impl Fetching {
         context: FetchContext,
         partitions: Vec<(FetchKey, FetchPosition)>,
     ) -> Self {
-        let wait = Duration::from_millis(request.max_wait_ms.max(0) as u64).min(WAIT_MAX);
+        let wait = time::span(request.max_wait_ms).min(WAIT_MAX);
         let bytes_max = request.max_bytes.clamp(0, BYTES_MAX) as u64;
         let reader = Reader::of(ask, request);
         let goes_anywhere = ask.version >= 11 && reader == Reader::Consumer;

@@ -24,7 +24,7 @@
 //! - A member with more than 4 KiB of metadata is GROUP_MAX_SIZE_REACHED where this broker's members would have more than 64 MiB
 //!   together.
 
-use std::{sync::Arc, time::Duration};
+use std::sync::Arc;
 
 use bytes::Bytes;
 use kafka_wire::{JoinGroupRequest, JoinGroupResponse, join_group_response::JoinGroupResponseMember};
@@ -38,6 +38,7 @@ use crate::{
     },
     coordinator::{Joined, group::classic::Joining},
     error::ErrorCode,
+    time,
     turn::Turn,
 };
 
@@ -72,7 +73,6 @@ impl Groups {
             Ok(coordinator) => coordinator,
             Err(error) => return answer(turn, ask, &Joined::refused(member.unwrap_or_default(), error)),
         };
-        let millis = |span: i32| Duration::from_millis(span.max(0) as u64);
         let rebalance = match ask.version {
             REBALANCE_TIMEOUT_FROM.. => request.rebalance_timeout_ms,
             _ => request.session_timeout_ms,
@@ -87,8 +87,8 @@ impl Groups {
             instance: request.group_instance_id.as_deref().map(Arc::from),
             client_id: sender.client_id,
             client_host: sender.host,
-            session_timeout: millis(request.session_timeout_ms),
-            rebalance_timeout: millis(rebalance),
+            session_timeout: time::span(request.session_timeout_ms),
+            rebalance_timeout: time::span(rebalance),
             protocol_type: Arc::from(&*request.protocol_type),
             protocols: protocols.collect(),
             must_know_id: ask.version >= KNOWN_ID_FROM,

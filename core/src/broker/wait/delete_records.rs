@@ -1,8 +1,6 @@
 //! DeleteRecords requests whose logs begin elsewhere from here on, until storage has that durable and every live replica's log
 //! begins there too.
 
-use std::time::Duration;
-
 use kafka_wire::{DeleteRecordsResponse, delete_records_response::DeleteRecordsPartitionResult};
 
 use super::Released;
@@ -15,7 +13,7 @@ use crate::{
     ids::*,
     log::CommitOutcome,
     purgatory::Purgatory,
-    time::Instant,
+    time::{self, Instant},
     trace::{Event, event::WaitReason},
     turn::Turn,
 };
@@ -80,7 +78,7 @@ impl Deletion {
 impl DeleteRecordsWaits {
     pub fn park(&mut self, turn: &mut Turn<'_>, deletion: Deletion, timeout_ms: i32) -> Handled {
         turn.note(Event::RequestParked { request: deletion.ask.request, why: WaitReason::MetadataCommit });
-        let deadline = turn.now.monotonic + Duration::from_millis(timeout_ms.max(0) as u64);
+        let deadline = turn.now.monotonic + time::span(timeout_ms);
         self.parked.park(deadline, Vec::new(), deletion);
         Handled::Parked
     }

@@ -17,6 +17,7 @@ use crate::{
     ids::*,
     purgatory::Purgatory,
     sorted::SortedSet,
+    time,
     trace::{Event, event::WaitReason},
     turn::Turn,
 };
@@ -123,7 +124,7 @@ impl ProduceWaits {
             return produce.answer.reply(produce.ask);
         }
         let (why, timeout) = match produce.is_all {
-            true => (WaitReason::HighWatermark, Duration::from_millis(timeout.max(0) as u64)),
+            true => (WaitReason::HighWatermark, time::span(timeout)),
             false => (WaitReason::Flush, FLUSH_PATIENCE),
         };
         turn.note(Event::RequestParked { request: produce.ask.request, why });

@@ -12,7 +12,7 @@ use kafka_wire::{
 };
 use kafka_wire_core::StrBytes;
 
-use super::{each_or_again, millis};
+use super::each_or_again;
 use crate::{
     client::{
         ClientError,
@@ -22,6 +22,7 @@ use crate::{
     },
     effect::Frame,
     ids::TopicId,
+    time,
 };
 
 pub(in crate::client) fn request(
@@ -37,7 +38,7 @@ pub(in crate::client) fn request(
     }
     let mut request = CreateTopicsRequest::default();
     request.topics = topics.iter().map(creatable).collect();
-    request.timeout_ms = millis(timeout);
+    request.timeout_ms = time::millis(timeout);
     request.validate_only = validate_only;
     head.frame(&request)
 }

@@ -8,7 +8,6 @@ use kafka_wire::{
 };
 use kafka_wire_core::StrBytes;
 
-use super::millis;
 use crate::{
     client::{
         ClientError,
@@ -16,6 +15,7 @@ use crate::{
     },
     effect::Frame,
     ids::{Offset, PartitionIndex},
+    time,
 };
 
 pub(in crate::client) fn request(
@@ -32,7 +32,7 @@ pub(in crate::client) fn request(
     asked_topic.partitions = vec![asked];
     let mut request = DeleteRecordsRequest::default();
     request.topics = vec![asked_topic];
-    request.timeout_ms = millis(timeout);
+    request.timeout_ms = time::millis(timeout);
     head.frame(&request)
 }
 

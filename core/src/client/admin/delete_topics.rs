@@ -5,13 +5,14 @@ use std::time::Duration;
 use kafka_wire::{DeleteTopicsRequest, DeleteTopicsResponse, delete_topics_request::DeleteTopicState};
 use kafka_wire_core::StrBytes;
 
-use super::{each_or_again, millis};
+use super::each_or_again;
 use crate::{
     client::{
         ClientError,
         message::{Answer, Head},
     },
     effect::Frame,
+    time,
 };
 
 pub(in crate::client) fn request(head: Head<'_>, topics: &[String], timeout: Duration) -> Result<Frame, ClientError> {
@@ -21,7 +22,7 @@ pub(in crate::client) fn request(head: Head<'_>, topics: &[String], timeout: Dur
         ..=5 => request.topic_names = names.collect(),
         _ => request.topics = names.map(state).collect(),
     }
-    request.timeout_ms = millis(timeout);
+    request.timeout_ms = time::millis(timeout);
     head.frame(&request)
 }
 

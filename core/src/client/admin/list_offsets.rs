@@ -8,7 +8,6 @@ use kafka_wire::{
 };
 use kafka_wire_core::StrBytes;
 
-use super::millis;
 use crate::{
     client::{
         ClientError,
@@ -20,7 +19,7 @@ use crate::{
     config::consumer::IsolationLevel,
     effect::Frame,
     ids::PartitionIndex,
-    time::Timestamp,
+    time::{self, Timestamp},
 };
 
 /// Which partition, and which of its offsets.
@@ -63,7 +62,7 @@ pub(in crate::client) fn request(
         if is_committed { IsolationLevel::ReadCommitted } else { IsolationLevel::ReadUncommitted } as i8;
     request.topics = vec![topic];
     if head.version >= 10 {
-        request.timeout_ms = millis(timeout);
+        request.timeout_ms = time::millis(timeout);
     }
     head.frame(&request)
 }

@@ -16,7 +16,7 @@ use crate::{
     },
     config::consumer::{IsolationLevel, OffsetReset},
     ids::{LeaderEpoch, Offset},
-    time::{Now, Timestamp},
+    time::{self, Now, Timestamp},
 };
 
 impl Consumer {
@@ -57,7 +57,7 @@ impl Consumer {
 
     /// `None`: nowhere, before the application says so.
     fn offset_at(&self, wall: Timestamp, reset: OffsetReset) -> Option<OffsetAt> {
-        let since = |ago: Duration| Timestamp((wall.0 - ago.as_millis().min(i64::MAX as u128) as i64).max(0));
+        let since = |ago: Duration| Timestamp((wall.0 - time::long_millis(ago)).max(0));
         match reset {
             OffsetReset::Earliest => Some(OffsetAt::Earliest),
             OffsetReset::Latest => Some(self.latest()),

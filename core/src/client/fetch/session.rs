@@ -18,6 +18,7 @@ use crate::{
     effect::Frame,
     ids::{BrokerId, TopicId},
     sorted::SortedMap,
+    time,
 };
 
 /// Partitions of an answer beyond those of the session: a broker that sends no more than empty ones would
@@ -27,7 +28,7 @@ const ELEMENTS_SPARE: usize = 4096;
 pub(in crate::client) fn request(head: Head<'_>, fetch: &SessionFetch) -> Result<Frame, ClientError> {
     let number = |bytes: u32| bytes.min(i32::MAX as u32) as i32;
     let mut request = FetchRequest::default();
-    request.max_wait_ms = fetch.wait.as_millis().min(i32::MAX as u128) as i32;
+    request.max_wait_ms = time::millis(fetch.wait);
     request.min_bytes = number(fetch.bytes_min);
     request.max_bytes = number(fetch.bytes_max);
     request.isolation_level = fetch.isolation as i8;

@@ -1,7 +1,5 @@
 //! ConsumerGroupHeartbeat: all that a member is, each time.
 
-use std::time::Duration;
-
 use kafka_wire::{
     ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse, consumer_group_heartbeat_request::TopicPartitions,
 };
@@ -17,6 +15,7 @@ use crate::{
     effect::Frame,
     ids::*,
     sorted::SortedMap,
+    time,
 };
 
 /// The first version with regular expressions.
@@ -32,7 +31,7 @@ pub(in crate::client) fn request(head: Head<'_>, beat: &MemberBeat) -> Result<Fr
     // To say none would mean the one that it had before.
     let regex = beat.regex.as_deref().or((head.version >= REGEX_FROM).then_some(""));
     request.subscribed_topic_regex = regex.map(StrBytes::from);
-    request.rebalance_timeout_ms = super::millis(beat.rebalance_timeout);
+    request.rebalance_timeout_ms = time::millis(beat.rebalance_timeout);
     request.subscribed_topic_names = Some(beat.topics.iter().map(|name| StrBytes::from(name.as_str())).collect());
     let mut owned: SortedMap<TopicId, Vec<PartitionIndex>> = SortedMap::new();
     for TopicPartition { topic, partition } in &beat.owned {
@@ -59,6 +58,6 @@ pub(in crate::client) fn read(answer: &Answer) -> Result<MemberTold, ClientError
         });
         topics.collect()
     });
-    let interval = Duration::from_millis(told.heartbeat_interval_ms.max(0) as u64);
+    let interval = time::span(told.heartbeat_interval_ms);
     Ok(MemberTold { epoch: told.member_epoch, interval, assignment })
 }

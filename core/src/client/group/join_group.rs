@@ -14,6 +14,7 @@ use crate::{
     },
     effect::Frame,
     error::ErrorCode,
+    time,
 };
 
 /// The first versions that have a time-out for rebalances of its own, and static members.
@@ -29,9 +30,9 @@ pub(in crate::client) fn request(
     request.group_id = StrBytes::from(member.group.as_str());
     request.member_id = StrBytes::from(member.id.as_str());
     request.protocol_type = StrBytes::from(CONSUMERS);
-    request.session_timeout_ms = super::millis(joining.session_timeout);
+    request.session_timeout_ms = time::millis(joining.session_timeout);
     if head.version >= REBALANCE_TIMEOUT_FROM {
-        request.rebalance_timeout_ms = super::millis(joining.rebalance_timeout);
+        request.rebalance_timeout_ms = time::millis(joining.rebalance_timeout);
     }
     if head.version >= INSTANCES_FROM {
         request.group_instance_id = member.instance.as_deref().map(StrBytes::from);

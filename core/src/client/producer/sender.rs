@@ -24,6 +24,7 @@ use crate::{
     config::producer::Acks,
     effect::{Address, Frame},
     ids::{PartitionIndex, TopicId},
+    time,
     wire::{
         Api,
         produce::{ProducePartition, ProduceRequest, ProduceTopic},
@@ -162,7 +163,7 @@ impl Producer {
             },
             is_answered: acks != Acks::None,
         };
-        let timeout = timeout.as_millis().min(i32::MAX as u128) as i32;
+        let timeout = time::millis(timeout);
         let id = Some(turn.options.producer.transactional_id.as_str()).filter(|id| !id.is_empty());
         let is_transactional = id.is_some();
         let message = ProduceRequest { transactional_id: id.map(StrBytes::from), acks: acks as i16, timeout, topics };

@@ -32,7 +32,7 @@ use crate::{
     effect::{Address, Frame},
     error::ErrorCode,
     ids::*,
-    time::Instant,
+    time::{self, Instant},
     wire::Api,
 };
 
@@ -238,7 +238,7 @@ impl Producer {
         let version_max = if api == Api::TxnOffsetCommit { txn_offset_commit::BY_NAME_UP_TO } else { i16::MAX };
         let errand = Errand { api, purpose: Purpose::Transaction, deadline, version_max, is_answered: true };
         let (id, identity) = (turn.options.producer.transactional_id.clone(), self.idempotence.identity());
-        let timeout = turn.options.producer.transaction_timeout.as_millis().min(i32::MAX as u128) as i32;
+        let timeout = time::millis(turn.options.producer.transaction_timeout);
         let sent = connection.send(turn, errand, |head| match api {
             Api::FindCoordinator => find_coordinator::request_of(head, find_coordinator::TRANSACTION, &id),
             _ => step.request(head, &id, identity, timeout),

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use super::{Status, Transaction, TransactionCoordinator, TransactionalId};
-use crate::time::Now;
+use crate::time::{self, Now};
 
 impl TransactionCoordinator {
     /// T8: no transaction stays open for longer than its producer said, whatever became of that.
@@ -16,7 +16,7 @@ impl TransactionCoordinator {
     }
 
     pub(super) fn expire(&mut self, now: Now) {
-        let expiration = i64::try_from(self.options.expiration.as_millis()).unwrap_or(i64::MAX);
+        let expiration = time::long_millis(self.options.expiration);
         let is_expired = |known: &Transaction| {
             let is_idle = matches!(known.status, Status::Empty | Status::CompleteCommit | Status::CompleteAbort);
             is_idle && known.updated.0.saturating_add(expiration) <= now.wall.0

@@ -8,7 +8,7 @@ use crate::{
     ids::TopicPartition,
     log::{Log, segment::Segment},
     replica::Partition,
-    time::{Instant, Timestamp},
+    time::{self, Instant, Timestamp},
     world::server::Server,
 };
 
@@ -36,7 +36,7 @@ pub(super) fn check(now: Instant, servers: &[Server], is_damaged: impl Fn(&Serve
 }
 
 fn before(wall: Timestamp, by: Duration) -> Timestamp {
-    Timestamp(wall.0.saturating_sub(i64::try_from(by.as_millis()).unwrap_or(i64::MAX)))
+    Timestamp(wall.0.saturating_sub(time::long_millis(by)))
 }
 
 /// Milliseconds since the last record of a segment.
@@ -67,7 +67,7 @@ fn too_old(partition: &Partition, now: Timestamp) -> Option<String> {
 fn too_dirty(topics: &Topics, partition: &Partition, now: Timestamp) -> Option<String> {
     let (log, config) = (partition.log(), partition.config());
     let stable = partition.last_stable_offset();
-    let lag = i64::try_from(config.compaction_lag_min.as_millis()).unwrap_or(i64::MAX);
+    let lag = time::long_millis(config.compaction_lag_min);
     let cleaned_to = topics.dir.compacted_to(partition.id());
     let settled = sealed(log).take_while(|(segment, end)| *end <= stable && age(segment, now) >= lag);
     let (clean, dirty): (Vec<_>, Vec<_>) = settled.partition(|(_, end)| *end <= cleaned_to);

@@ -1,6 +1,6 @@
 //! What of a classic group is written down, and what comes back of it.
 
-use std::{sync::Arc, time::Duration};
+use std::sync::Arc;
 
 use bytes::Bytes;
 
@@ -11,7 +11,7 @@ use crate::{
     ids::RequestId,
     record::internal::offsets::{GroupMetadataValue, MemberMetadata},
     sorted::SortedMap,
-    time::Now,
+    time::{self, Now},
 };
 
 /// What waits until the group's record is committed.
@@ -35,7 +35,6 @@ pub enum Stored {
 impl Classic {
     /// The group with what its leader just said, or with what its members have.
     pub(super) fn record(&self, assignments: Option<&SortedMap<MemberId, Bytes>>) -> GroupMetadataValue {
-        let millis = |span: Duration| i32::try_from(span.as_millis()).unwrap_or(i32::MAX);
         let assignment = |id: &MemberId, member: &Member| match assignments {
             Some(assignments) => assignments.get(id).cloned().unwrap_or_default(),
             None => member.assignment.clone(),
@@ -45,8 +44,8 @@ impl Classic {
             group_instance_id: member.instance.clone(),
             client_id: Arc::clone(&member.client_id),
             client_host: Arc::clone(&member.client_host),
-            rebalance_timeout: millis(member.rebalance_timeout),
-            session_timeout: millis(member.session_timeout),
+            rebalance_timeout: time::millis(member.rebalance_timeout),
+            session_timeout: time::millis(member.session_timeout),
             subscription: member.metadata(self.protocol.as_deref()),
             assignment: assignment(id, member),
         });
@@ -143,13 +142,12 @@ impl Classic {
 }
 
 fn load_member(now: Now, protocol: Option<Arc<str>>, value: &MemberMetadata) -> Member {
-    let millis = |span: i32| Duration::from_millis(span.max(0) as u64);
     let mut member = Member {
         instance: value.group_instance_id.clone(),
         client_id: Arc::clone(&value.client_id),
         client_host: Arc::clone(&value.client_host),
-        rebalance_timeout: millis(value.rebalance_timeout),
-        session_timeout: millis(value.session_timeout),
+        rebalance_timeout: time::span(value.rebalance_timeout),
+        session_timeout: time::span(value.session_timeout),
         protocols: vec![(protocol.unwrap_or_default(), value.subscription.clone())],
         assignment: value.assignment.clone(),
         deadline: None,

@@ -28,6 +28,7 @@ use crate::{
         offsets::{embedded::*, *},
         reader::Reader,
     },
+    time,
 };
 
 /// A member, as it says who it is: its id, its static instance, its generation.
@@ -60,7 +61,7 @@ pub(in crate::coordinator) fn join(
         instance_id: joining.instance.clone().or_else(|| before?.instance_id.clone()),
         client_id: Arc::clone(&joining.client_id),
         client_host: Arc::clone(&joining.client_host),
-        rebalance_timeout: millis(joining.rebalance_timeout),
+        rebalance_timeout: time::millis(joining.rebalance_timeout),
         ..subscribed(said, classic)
     };
     let next = advance(&mut draft, (member, metadata), Some(&owned), (topics, has_news));
@@ -175,7 +176,7 @@ pub(super) fn classic_metadata(session_timeout: Duration, protocols: &[(Arc<str>
     let protocol =
         |(name, metadata): &(Arc<str>, Bytes)| ClassicProtocol { name: Arc::clone(name), metadata: metadata.clone() };
     let supported_protocols = protocols.iter().map(protocol).collect();
-    ClassicMemberMetadata { session_timeout: millis(session_timeout), supported_protocols }
+    ClassicMemberMetadata { session_timeout: time::millis(session_timeout), supported_protocols }
 }
 
 /// Those of them that there are.
@@ -188,8 +189,4 @@ pub(super) fn identified(named: &ByTopic, topics: &dyn TopicView) -> Assigned {
         }
     }
     found
-}
-
-pub(super) fn millis(span: Duration) -> i32 {
-    i32::try_from(span.as_millis()).unwrap_or(i32::MAX)
 }

@@ -10,7 +10,7 @@ use std::sync::Arc;
 
 use super::{
     Assigned, ConsumerGroup, ConsumerMember,
-    classic_member::{classic_metadata, identified, millis, subscribed},
+    classic_member::{classic_metadata, identified, subscribed},
     draft::Draft,
 };
 use crate::{
@@ -23,7 +23,7 @@ use crate::{
         OffsetsRecord,
         offsets::{embedded::*, *},
     },
-    time::Timestamp,
+    time::{self, Timestamp},
 };
 
 /// Of all that members have said and were given, which is read at once (P3). More would not fit in a batch of the usual size.
@@ -75,7 +75,7 @@ fn take_over(draft: &mut Draft<'_>, classic: &Classic, topics: &dyn TopicView) -
             instance_id: member.instance.clone(),
             client_id: Arc::clone(&member.client_id),
             client_host: Arc::clone(&member.client_host),
-            rebalance_timeout: millis(member.rebalance_timeout),
+            rebalance_timeout: time::millis(member.rebalance_timeout),
             ..subscribed(said, classic_metadata(member.session_timeout, &member.protocols))
         };
         draft.set_metadata(id, metadata);

@@ -6,7 +6,7 @@ use super::{ConsumerGroup, ConsumerMember};
 use crate::{
     coordinator::MemberId,
     sorted::SortedMap,
-    time::{Instant, sooner},
+    time::{self, Instant, sooner},
 };
 
 #[derive(Clone, Copy, Debug)]
@@ -53,7 +53,7 @@ impl Sessions {
 
     /// It has sent a ConsumerGroupHeartbeat, or a JoinGroup.
     pub fn see(&mut self, now: Instant, id: &MemberId, member: &ConsumerMember) {
-        let anew = (member.epoch, now + millis(member.metadata.rebalance_timeout));
+        let anew = (member.epoch, now + time::span(member.metadata.rebalance_timeout));
         let owes = match self.members.get(id).and_then(|session| session.owes) {
             _ if member.classic().is_some() => Some(anew),
             _ if member.revoking.is_empty() => None,
@@ -78,13 +78,13 @@ impl Sessions {
     /// A classic member is told to join again. Its time runs from when it was first told (L7).
     pub fn await_join(&mut self, now: Instant, id: &str, member: &ConsumerMember) {
         if let Some(session) = self.members.get_mut(id) {
-            session.owes.get_or_insert((member.epoch, now + millis(member.metadata.rebalance_timeout)));
+            session.owes.get_or_insert((member.epoch, now + time::span(member.metadata.rebalance_timeout)));
         }
     }
 
     /// A classic member says its own.
     fn timeout_of(&self, member: &ConsumerMember) -> Duration {
-        member.classic().map_or(self.timeout, |classic| millis(classic.session_timeout))
+        member.classic().map_or(self.timeout, |classic| time::span(classic.session_timeout))
     }
 
     /// It owes nothing, as a static member that is away. It is waited for until its session is over.
@@ -116,8 +116,4 @@ impl Session {
     fn deadline(&self) -> Instant {
         sooner(Some(self.until), self.owes.map(|(_, by)| by)).unwrap_or(self.until)
     }
-}
-
-fn millis(span: i32) -> Duration {
-    Duration::from_millis(span.max(0) as u64)
 }
