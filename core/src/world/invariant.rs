@@ -5,12 +5,14 @@
 
 mod bounds;
 mod damage;
+mod eligible;
 mod end;
 mod exchange;
 mod files;
 mod ghost;
 mod groups;
 mod in_sync;
+mod letting_go;
 mod logs;
 mod losses;
 mod memory;
@@ -24,8 +26,8 @@ use std::time::Duration;
 use bytes::Bytes;
 
 use self::{
-    damage::Damage, exchange::Exchanges, ghost::Ghost, groups::GroupGhost, losses::Evidence, memory::Seen,
-    quorum::QuorumGhost, replication::ReplicationGhost, transactions::TransactionGhost,
+    damage::Damage, exchange::Exchanges, ghost::Ghost, groups::GroupGhost, letting_go::LettingGo, losses::Evidence,
+    memory::Seen, quorum::QuorumGhost, replication::ReplicationGhost, transactions::TransactionGhost,
 };
 use super::{
     fault::Fault,
@@ -83,6 +85,7 @@ pub struct Invariants {
     ghosts: SortedMap<(u32, TopicPartition), Ghost>,
     quorum: QuorumGhost,
     replication: ReplicationGhost,
+    letting_go: LettingGo,
     servers: u32,
     groups: GroupGhost,
     transactions: TransactionGhost,
@@ -113,6 +116,7 @@ impl Invariants {
             servers: swarm.brokers,
             replication: ReplicationGhost::new(swarm),
             exchanges: Exchanges::new(swarm.is_replicated()),
+            letting_go: LettingGo::default(),
             groups: GroupGhost::default(),
             transactions: TransactionGhost::default(),
             memory: SortedMap::new(),
@@ -165,7 +169,7 @@ impl Invariants {
 
     /// A server takes bytes off a connection.
     pub(super) fn on_bytes(&mut self, server: u32, connection: ConnectionId, bytes: &[u8], now: Instant) {
-        self.exchanges.on_bytes(server, connection, bytes, now);
+        self.exchanges.on_bytes(server, connection, bytes, now, |head| self.letting_go.on_request(head));
     }
 
     /// A server writes a frame.

@@ -158,8 +158,10 @@ impl Invariants {
 
     /// R1: what was acknowledged has been read once more. L3: `acks=all` succeeds where enough replicas are in sync.
     fn check_last_calls(&self, servers: &[Server], history: &History) -> Checked {
-        let is_forgotten =
-            |key| partition_of(servers, key).is_some_and(|id| in_sync::has_forgotten_who_may_lead(servers, id));
+        let is_forgotten = |key| {
+            let found = in_sync::controller(servers).zip(partition_of(servers, key));
+            found.is_some_and(|(image, id)| self.quorum.clearings.has_left_nobody(image, id))
+        };
         if let Some(key) = history.unread().find(|key| !self.has_lost(servers, *key) && !is_forgotten(*key)) {
             let decided = partition_of(servers, key).and_then(|id| in_sync::controller(servers)?.partition(id));
             return Err((

@@ -85,8 +85,15 @@ impl Exchanges {
         Self { is_replicated, ..Self::default() }
     }
 
-    /// Bytes came to a broker.
-    pub fn on_bytes(&mut self, server: u32, id: ConnectionId, bytes: &[u8], now: Instant) {
+    /// Bytes came to a broker. `on_request` is given the front of each frame that is whole by them.
+    pub fn on_bytes(
+        &mut self,
+        server: u32,
+        id: ConnectionId,
+        bytes: &[u8],
+        now: Instant,
+        mut on_request: impl FnMut(&[u8]),
+    ) {
         self.piece_max = self.piece_max.max(bytes.len() as u64);
         let connection = self.connections.entry(id).or_default();
         connection.server = server;
@@ -96,6 +103,7 @@ impl Exchanges {
             match connection.take(&mut rest) {
                 Some(head) => {
                     self.frame_max = self.frame_max.max(came - rest.len() as u64);
+                    on_request(&head);
                     connection.waiting.push_back(Asked::read(&head, now));
                 }
                 // Room is set aside for a frame as soon as its length is in, whatever comes of it.

@@ -1,15 +1,21 @@
 //! What one partition's log must be, whatever happens to its broker.
 
 mod compaction;
+mod read;
 
-use self::compaction::Needed;
+pub(super) use self::read::{batches_between, contents, log_in, log_of, records, walk};
+use self::{
+    compaction::Needed,
+    read::{appended_at, is_internal},
+};
 use super::{Checked, Loss};
 use crate::{
     ids::{Offset, ProducerEpoch, ProducerId, Sequence, TopicPartition},
-    log::{Log, Read},
-    record::{Batch, BatchHeader, Record},
+    log::Log,
+    record::BatchHeader,
     runs::Runs,
     sorted::{SortedMap, SortedSet},
+    time::Timestamp,
     world::{server::Server, swarm::Row},
 };
 
@@ -20,6 +26,9 @@ pub(super) struct Kept {
     last: Offset,
     epoch: i32,
     crc: u32,
+    size: u32,
+    /// `Timestamp::NONE` too if it has no record left.
+    latest: Timestamp,
     producer: ProducerId,
     producer_epoch: ProducerEpoch,
     sequence: Sequence,
@@ -42,18 +51,30 @@ impl Kept {
         self.epoch
     }
 
+    /// In bytes.
+    pub fn size(&self) -> u32 {
+        self.size
+    }
+
+    /// The time of its newest record, if any has one.
+    pub fn latest(&self) -> Option<Timestamp> {
+        Some(self.latest).filter(|latest| latest.0 >= 0)
+    }
+
     /// Behind its last record.
     pub fn end(&self) -> Offset {
         self.last + 1
     }
 
-    fn of(header: &BatchHeader) -> Self {
+    pub fn of(header: &BatchHeader) -> Self {
         let part = if header.is_control() { Part::Marker } else { Part::Records };
         Self {
             base: header.base_offset,
             last: header.last_offset(),
             epoch: header.partition_leader_epoch,
             crc: header.crc,
+            size: header.size() as u32,
+            latest: if header.record_count > 0 { header.max_timestamp } else { Timestamp::NONE },
             producer: header.producer_id,
             producer_epoch: header.producer_epoch,
             sequence: header.base_sequence,
@@ -184,6 +205,11 @@ impl Ghost {
     /// Behind the last record of the batch that begins at `offset`.
     pub fn end_of(&self, offset: Offset) -> Option<Offset> {
         Some(self.at(offset)?.end())
+    }
+
+    /// The last one first.
+    pub fn batches(&self) -> impl Iterator<Item = &Kept> {
+        self.batches.iter().rev()
     }
 
     /// Behind the last record that was appended.
@@ -387,110 +413,4 @@ impl Ghost {
         self.is_damaged |= found.is_damaged;
         Ok(())
     }
-}
-
-pub(super) fn log_in(server: &Server, id: TopicPartition) -> Option<&Log> {
-    let topics = server.node.as_ref()?.topics()?;
-    Some(topics.partitions.get(id)?.log())
-}
-
-fn is_internal(server: &Server, id: TopicPartition) -> bool {
-    let topics = server.node.as_ref().and_then(|node| node.topics());
-    topics.and_then(|topics| topics.catalog.topic(id.topic)).is_some_and(|topic| topic.is_internal)
-}
-
-/// The batch that was appended at `offset` in this step: in memory, even if the log's start has passed it since.
-fn appended_at(server: &Server, id: TopicPartition, offset: Offset) -> Option<Kept> {
-    let header = log_in(server, id)?.hot_header(offset)?;
-    (header.base_offset == offset).then(|| Kept::of(&header))
-}
-
-/// Reads a log through, from memory and from the disk, and checks every CRC (S2).
-pub(super) fn log_of(
-    server: &Server,
-    id: TopicPartition,
-    is_damaged: bool,
-) -> Result<FoundLog, (&'static str, String)> {
-    let topics = server.node.as_ref().and_then(|node| node.topics());
-    let partition = topics.and_then(|topics| topics.partitions.get(id));
-    let Some(partition) = partition else { return Err(("S1", format!("{id:?} is not there"))) };
-    let (log, high_watermark) = (partition.log(), partition.high_watermark());
-    let (start, end) = (log.log_start_offset(), log.log_end_offset());
-    let mut found = FoundLog { start, end, high_watermark, batches: Vec::new(), is_damaged };
-    match read_through(server, id, &mut found) {
-        // It is told to whoever asks for it.
-        Err(("S2", _)) if is_damaged => {}
-        read => read?,
-    }
-    Ok(found)
-}
-
-fn read_through(server: &Server, id: TopicPartition, found: &mut FoundLog) -> Checked {
-    let Some(log) = log_in(server, id) else { return Ok(()) };
-    let FoundLog { start, end, .. } = *found;
-    read_into(&mut found.batches, server, log, (id, start, end))
-}
-
-/// The batches of a log between two offsets at which batches begin, their CRCs checked (S2).
-pub(super) fn batches_between(
-    server: &Server,
-    log: &Log,
-    id: TopicPartition,
-    (from, to): (Offset, Offset),
-) -> Result<Vec<Kept>, (&'static str, String)> {
-    let mut found = Vec::new();
-    read_into(&mut found, server, log, (id, from, to))?;
-    found.retain(|kept: &Kept| kept.base < to);
-    Ok(found)
-}
-
-/// A log's batches, their CRCs checked (S2).
-pub(super) fn contents(server: &Server, log: &Log, id: TopicPartition) -> Result<Vec<Batch>, (&'static str, String)> {
-    let mut batches = Vec::new();
-    walk(server, log, (id, log.log_start_offset(), log.log_end_offset()), |batch| batches.push(batch))?;
-    Ok(batches)
-}
-
-/// Those that can be read.
-pub(super) fn records(batch: &Batch) -> impl Iterator<Item = Record> {
-    const BYTES_MAX: usize = 1 << 24;
-    batch.records(BYTES_MAX).into_iter().flatten().flatten()
-}
-
-fn read_into(batches: &mut Vec<Kept>, server: &Server, log: &Log, range: (TopicPartition, Offset, Offset)) -> Checked {
-    walk(server, log, range, |batch| batches.push(Kept::of(batch.header())))
-}
-
-fn walk(
-    server: &Server,
-    log: &Log,
-    (id, start, end): (TopicPartition, Offset, Offset),
-    mut take: impl FnMut(Batch),
-) -> Checked {
-    let mut next = start;
-    while next < end {
-        let read =
-            log.read(next, Offset::MAX, 1 << 20, true).map_err(|why| ("S2", format!("{id:?} at {next}: {why}")))?;
-        let frame = match read {
-            Read::Hot(frame) => frame,
-            Read::Cold(range) => {
-                let bytes = server.disk.load(&range.file, range.at, range.len);
-                let bytes = bytes.map_err(|why| ("S2", format!("{id:?} at {next}: {}", why.detail)))?;
-                Log::cut(&range, bytes).map_err(|why| ("S2", format!("{id:?} at {next}: {why}")))?
-            }
-        };
-        let before = next;
-        for batch in Batch::split(frame.to_bytes(), false) {
-            let batch = batch.map_err(|why| ("S2", format!("{id:?} at {next}: {why}")))?;
-            if !batch.crc_is_right() {
-                return Err(("S2", format!("{id:?} at {next}: the CRC is wrong")));
-            }
-            next = batch.header().last_offset() + 1;
-            take(batch);
-        }
-        if next == before {
-            return Err(("S1", format!("{id:?}: nothing is found at {next}, though the log ends at {end}")));
-        }
-    }
-    Ok(())
 }

@@ -4,10 +4,7 @@
 use super::{Checked, ghost::log_in, losses::Losses};
 use crate::{
     config::topic::{OFFSETS_TOPIC, TRANSACTIONS_TOPIC},
-    controller::{
-        Image,
-        image::{ConfigResource, PartitionRegistration},
-    },
+    controller::{Image, image::PartitionRegistration},
     ids::*,
     log::DirState,
     replica::Partition,
@@ -95,20 +92,6 @@ pub(super) fn is_coordinator_lost(servers: &[Server]) -> bool {
         let is_last_empty = decided.last_known_eligible.iter().any(|last| has_another_disk(image, decided, *last));
         decided.in_sync.is_empty() && decided.eligible.is_empty() && is_last_empty
     })
-}
-
-/// Whether nobody is in sync, eligible or known to have led last, in a topic with its own `min.insync.replicas`. Setting that while
-/// nobody is in sync leaves it so, until an unclean election, in Apache Kafka 4.4 too. When it was set is not looked at.
-pub(super) fn has_forgotten_who_may_lead(servers: &[Server], id: TopicPartition) -> bool {
-    let Some(image) = controller(servers) else { return false };
-    let topic = image.topics().iter().find(|topic| topic.id() == id.topic);
-    let is_set = topic.is_some_and(|topic| {
-        image.configs().value(&ConfigResource::topic(topic.name()), "min.insync.replicas").is_some()
-    });
-    let knows_nobody = |decided: &PartitionRegistration| {
-        decided.in_sync.is_empty() && decided.eligible.is_empty() && decided.last_known_eligible.is_empty()
-    };
-    is_set && image.partition(id).is_some_and(knows_nobody)
 }
 
 fn has_another_disk(image: &Image, decided: &PartitionRegistration, replica: BrokerId) -> bool {

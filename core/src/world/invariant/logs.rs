@@ -6,6 +6,7 @@ use super::{
     files,
     ghost::{log_in, log_of},
     index_of,
+    letting_go::Move,
 };
 use crate::{
     ids::{BrokerId, Offset, RequestId, TopicId, TopicPartition},
@@ -50,7 +51,8 @@ impl Invariants {
             }
             Event::LogStartMoved { topic, partition, to, .. } => {
                 let id = TopicPartition { topic, partition };
-                let result = self.ghost(index, id).on_log_start(server, id, to);
+                let by_right = self.check_letting_go(now, server, id, to);
+                let result = self.ghost(index, id).on_log_start(server, id, to).and(by_right);
                 self.expect(now, result);
             }
             Event::HighWatermarkMoved { topic, partition, from, to } => {
@@ -85,6 +87,18 @@ impl Invariants {
             }
             _ => {}
         }
+    }
+
+    fn check_letting_go(&mut self, now: Instant, server: &Server, id: TopicPartition, to: Offset) -> Checked {
+        let topics = server.node.as_ref().and_then(|node| node.topics()).filter(|_| !self.damage.is_in_log(server, id));
+        let found = topics.and_then(|topics| topics.catalog.topic(id.topic).zip(topics.partitions.get(id)));
+        let Some(((topic, partition), ghost)) = found.zip(self.ghosts.get(&(index_of(server), id))) else {
+            self.letting_go.excuse(id, to);
+            return Ok(());
+        };
+        let (high_watermark, now) = (ghost.high_watermark(), server.clock.now(now).wall);
+        let moved = Move { id, topic: &topic.name, config: partition.config(), to, high_watermark, now };
+        self.letting_go.on_move(&moved, ghost.batches())
     }
 
     fn on_replicated(&mut self, server: &Server, id: TopicPartition, from: Offset, to: Offset) -> Checked {
@@ -139,6 +153,7 @@ impl Invariants {
             let found = log_of(server, id, is_damaged);
             if is_damaged {
                 self.mark("damage in a log that is open");
+                self.letting_go.excuse(id, log.map_or(0, Log::log_start_offset));
             }
             let ghost = self.ghost(index_of(server), id);
             let before = ghost.end();

@@ -11,7 +11,7 @@ mod tests;
 use std::time::Duration;
 
 use self::seen::Seen;
-use super::{Checked, ghost};
+use super::{Checked, eligible::Clearings, ghost};
 use crate::{
     broker::registration::Life,
     ids::{BrokerId, LeaderEpoch, Offset},
@@ -45,6 +45,7 @@ pub(super) struct QuorumGhost {
     /// As they were first committed, from offset 0.
     committed: Runs<ghost::Kept>,
     committed_end: Offset,
+    pub clearings: Clearings,
     /// What the image came to at the newest offsets.
     images: SortedMap<Offset, u64>,
     members: SortedMap<u32, Seen>,
@@ -263,8 +264,12 @@ impl QuorumGhost {
             return Ok(());
         }
         let log = cluster.log().log();
-        let fresh = ghost::batches_between(server, log, METADATA_PARTITION, (self.committed_end, to))?;
-        fresh.into_iter().for_each(|batch| self.committed.push(batch));
+        ghost::walk(server, log, (METADATA_PARTITION, self.committed_end, to), |batch| {
+            if batch.header().base_offset < to {
+                self.committed.push(ghost::Kept::of(batch.header()));
+                self.clearings.on_committed(&batch);
+            }
+        })?;
         self.committed_end = to;
         let Some(last) = self.committed.last() else { return Ok(()) };
         let is_other = |index: u32| {

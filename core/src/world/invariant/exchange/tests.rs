@@ -23,7 +23,7 @@ fn answer(correlation: i32) -> Bytes {
 fn asked() -> Exchanges {
     let mut exchanges = Exchanges::default();
     for byte in [fetch(41, 500), fetch(42, 500)].concat() {
-        exchanges.on_bytes(0, CONNECTION, &[byte], Instant(10));
+        exchanges.on_bytes(0, CONNECTION, &[byte], Instant(10), |_| {});
     }
     for (request, correlation) in [(1, 41), (2, 42)] {
         let received = Event::RequestReceived {
@@ -74,7 +74,7 @@ fn who_waits_leaves_neither_early_nor_late() {
 #[test]
 fn what_no_frame_can_be_is_not_read_on() {
     let mut exchanges = Exchanges::default();
-    exchanges.on_bytes(0, CONNECTION, &[0xff; 100], Instant(0));
+    exchanges.on_bytes(0, CONNECTION, &[0xff; 100], Instant(0), |_| {});
     assert!(exchanges.connections[&CONNECTION].waiting.is_empty());
     exchanges.on_frame(CONNECTION, answer(1));
     assert_eq!(code(exchanges.settle(Instant(1), &[])), "P1");

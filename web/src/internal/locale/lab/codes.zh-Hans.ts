@@ -19,6 +19,8 @@ export const codesZhHans: Record<keyof typeof codesEn, Message> = {
   'invariant.R10':
     '追加时位移连续、严格递增、绝不重复分配；起始位移 ≤ 高水位；保留策略和 DeleteRecords 不会删除高水位及其以上的任何内容。',
   'invariant.R11': 'acks=0 和 acks=1 不承诺复制；错误或超时表示“结果未知”，明确的错误表示“没有追加，以后也不会追加”。',
+  'invariant.R12':
+    '日志起始位移只能前移到 DeleteRecords 所要求的位置、按时间或大小的保留策略所允许的位置，或者另一个副本因上述原因已经到达的位置。',
   'invariant.T1':
     '对每个 producer id、纪元和分区，已追加的序列号没有空缺也没有重复，无论经历换主、重启、快照还是压实；对重复请求的应答是第一次的位移，并且不会早于第一次按要求提交的时刻。',
   'invariant.T2':

@@ -1,0 +1,49 @@
+//! Where nobody may lead a partition because somebody has changed `min.insync.replicas`.
+//!
+//! That clears who is eligible and who was last (KIP-966). Where nobody is in sync then, nobody leads until an unclean election, in
+//! Apache Kafka 4.4 too. Any other way to the same state is a fault of the controller's.
+
+use std::sync::Arc;
+
+use super::ghost::records;
+use crate::{
+    controller::Image,
+    ids::{Offset, TopicPartition},
+    record::{Batch, internal::MetadataRecord},
+    sorted::SortedMap,
+};
+
+/// Offsets of the metadata log.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Clearings {
+    /// Of each topic, the last record that cleared them. No name: of all topics.
+    cleared: SortedMap<Arc<str>, Offset>,
+    /// Of each partition, the last record that said anything of who may lead it.
+    changed: SortedMap<TopicPartition, Offset>,
+}
+
+impl Clearings {
+    pub fn on_committed(&mut self, batch: &Batch) {
+        for record in records(batch).filter(|_| !batch.header().is_control()) {
+            match record.value.and_then(|value| MetadataRecord::decode(&value).ok()) {
+                Some(MetadataRecord::ClearElr(of)) => _ = self.cleared.insert(of.topic_name, record.offset),
+                Some(MetadataRecord::PartitionChange(of))
+                    if of.isr.is_some() || of.eligible_leader_replicas.is_some() || of.last_known_elr.is_some() =>
+                {
+                    self.changed
+                        .insert(TopicPartition { topic: of.topic_id, partition: of.partition_id }, record.offset);
+                }
+                _ => {}
+            }
+        }
+    }
+
+    /// Whether nobody is in sync, eligible or known to have led last, and a clearing had the last word on that.
+    pub fn has_left_nobody(&self, image: &Image, id: TopicPartition) -> bool {
+        let topic = image.topics().iter().find(|topic| topic.id() == id.topic);
+        let (Some(topic), Some(decided)) = (topic, image.partition(id)) else { return false };
+        let cleared = self.cleared.get(topic.name()).max(self.cleared.get(""));
+        let mut who = decided.in_sync.iter().chain(&decided.eligible).chain(&decided.last_known_eligible);
+        who.next().is_none() && cleared > self.changed.get(&id)
+    }
+}

@@ -1,0 +1,108 @@
+//! R12: a log's start moves only as far as DeleteRecords has asked, its retention allows, or another replica's has by right.
+//!
+//! Every other check takes what lies below a log's start for let go, and so would never miss what was let go too early.
+
+use bytes::Bytes;
+use kafka_wire::DeleteRecordsRequest;
+
+use super::{Checked, ghost::Kept};
+use crate::{
+    config::TopicConfig,
+    effect::Listener,
+    ids::{Offset, PartitionIndex, TopicPartition},
+    sorted::SortedMap,
+    time::Timestamp,
+    wire::{Api, RequestHead, message},
+};
+
+/// DeleteRecords: as far as readers see.
+const ALL: Offset = -1;
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct LettingGo {
+    /// How often brokers were asked to delete up to an offset, and have not done so.
+    asked: SortedMap<(String, PartitionIndex, Offset), u32>,
+    /// The furthest that any replica's start was.
+    starts: SortedMap<TopicPartition, Offset>,
+}
+
+/// A replica whose log begins at `to` from `now` on, by its broker's clock.
+pub(super) struct Move<'a> {
+    pub id: TopicPartition,
+    pub topic: &'a str,
+    pub config: &'a TopicConfig,
+    pub to: Offset,
+    pub high_watermark: Offset,
+    pub now: Timestamp,
+}
+
+impl LettingGo {
+    /// A request has come to a broker. `head`: the front of its frame, without the length.
+    pub fn on_request(&mut self, head: &[u8]) {
+        if !head.starts_with(&Api::DeleteRecords.key().to_be_bytes()) {
+            return;
+        }
+        let Ok((head, body)) = RequestHead::decode(Bytes::copy_from_slice(head), Listener::Client, u32::MAX) else {
+            return;
+        };
+        let Ok(request) = message::decode::<DeleteRecordsRequest>(body, head.version) else { return };
+        for topic in &request.topics {
+            for asked in &topic.partitions {
+                *self.asked.entry((topic.name.to_string(), asked.partition_index, asked.offset)).or_default() += 1;
+            }
+        }
+    }
+
+    /// Nobody can tell why a log begins there: it is damaged, or gone again.
+    pub fn excuse(&mut self, id: TopicPartition, start: Offset) {
+        let furthest = self.starts.entry(id).or_default();
+        *furthest = start.max(*furthest);
+    }
+
+    /// `batches`: all that the replica had, the last one first.
+    pub fn on_move<'a>(&mut self, moved: &Move<'_>, batches: impl Iterator<Item = &'a Kept>) -> Checked {
+        let (id, to) = (moved.id, moved.to);
+        let before = self.starts.get(&id).copied().unwrap_or(0);
+        self.excuse(id, to);
+        if to <= before || self.take_request(moved, to) {
+            return Ok(());
+        }
+        match moved.retained(before, batches) {
+            Some(kept) if !(to == moved.high_watermark && self.take_request(moved, ALL)) => {
+                Err(("R12", format!("{id:?} begins at {to} at {}, and nobody has let go of {kept:?}", moved.now)))
+            }
+            _ => Ok(()),
+        }
+    }
+
+    fn take_request(&mut self, moved: &Move<'_>, offset: Offset) -> bool {
+        let key = (moved.topic.to_owned(), moved.id.partition, offset);
+        let Some(times) = self.asked.remove(&key) else { return false };
+        if times > 1 {
+            self.asked.insert(key, times - 1);
+        }
+        true
+    }
+}
+
+impl Move<'_> {
+    /// The last batch that goes from `from` on, though it is not old and has less than `retention.bytes` behind it.
+    fn retained<'a>(&self, from: Offset, batches: impl Iterator<Item = &'a Kept>) -> Option<&'a Kept> {
+        let TopicConfig { cleanup_policy, retention, retention_bytes, .. } = self.config;
+        let is_old = |latest: Timestamp| {
+            retention
+                .0
+                .is_some_and(|kept| self.now.0.saturating_sub(latest.0) > i64::try_from(kept).unwrap_or(i64::MAX))
+        };
+        let mut behind = 0;
+        for batch in batches.take_while(|batch| batch.end() > from) {
+            let is_beyond = retention_bytes.0.is_some_and(|kept| behind >= kept);
+            let is_due = |latest| cleanup_policy.is_deleted && (is_beyond || is_old(latest));
+            if batch.base() < self.to && batch.latest().is_some_and(|latest| !is_due(latest)) {
+                return Some(batch);
+            }
+            behind += u64::from(batch.size());
+        }
+        None
+    }
+}
