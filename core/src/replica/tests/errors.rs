@@ -1,4 +1,4 @@
-//! S3, and what architecture.md says of a failed commit: an error at any storage call loses nothing that anyone was
+//! S3, and what decision 2 says of a failed commit: an error at any storage call loses nothing that anyone was
 //! told of, and the dir takes appends again, in a higher epoch, or is opened again.
 
 use super::{
