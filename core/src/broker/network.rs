@@ -3,20 +3,22 @@
 //! P1: every request gets exactly one answer in order per connection, or the connection closes.
 //!
 //! Kafka keeps one request of a connection in hand. Here a Produce may follow while Produces before it are in hand, up to
-//! `requests_in_hand_max`; appends and answers keep their order. Memory of requests that are read or in hand is bounded: a
-//! frame is read on only once its length was set aside. One that was begun may be finished, unless others wait long for its room.
+//! `requests_in_hand_max`; appends and answers keep their order. Memory of requests is bounded (`network/room.rs`): what has its
+//! room keeps it, unless others wait long for that. And so is what one connection is answered at one moment.
 
 mod audit;
 mod connection;
 mod processor;
+mod room;
 
-use std::{collections::VecDeque, time::Duration};
+use std::time::Duration;
 
 use bytes::Bytes;
 
 use self::{
     connection::{Answer, Connection, Next},
     processor::{Processor, Work},
+    room::Room,
 };
 use super::{
     request_queue::{Request, RequestQueue},
@@ -27,8 +29,8 @@ use crate::{
     config::BrokerConfig,
     effect::{Effect, Frame, Listener},
     ids::{ConnectionId, RequestId},
-    sorted::SortedMap,
-    time::{Instant, sooner},
+    sorted::{SortedMap, SortedSet},
+    time::Instant,
     trace::{Event, event::CloseReason},
     turn::Turn,
 };
@@ -40,9 +42,8 @@ const READ_AHEAD_BYTES: u64 = 128 * 1024;
 /// Silent connections are looked for this many times per `connections.max.idle.ms`.
 const IDLE_CHECKS: u32 = 10;
 const IDLE_CHECK_MIN: Duration = Duration::from_millis(100);
-/// How long a frame that does not come whole may keep others waiting for its room. Heartbeats are among those, so this is well
-/// below Kafka's default of `broker.session.timeout.ms`. It is not below that of a page's brokers.
-const UNFINISHED_MAX: Duration = Duration::from_secs(2);
+/// How long a connection rests that has had its share of answers, so that they go out and others have their turn.
+const REST: Duration = Duration::from_millis(1);
 
 /// What of the network is ours to choose, where Kafka has no such setting or leaves it open.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -68,17 +69,14 @@ impl Default for NetworkLimits {
 
 #[derive(Clone, Debug)]
 pub(super) struct Network {
-    limits: NetworkLimits,
+    requests_in_hand_max: u32,
     stages: StageTimes,
     connections: SortedMap<ConnectionId, Connection>,
     processors: Vec<Processor>,
     next_processor: u32,
-    /// Those whose next frame waits for memory.
-    starved: VecDeque<ConnectionId>,
-    /// When those that keep them waiting are looked for.
-    unfinished_check_at: Option<Instant>,
-    /// Bytes of frames that are under way or in hand.
-    memory: u64,
+    room: Room,
+    /// Those that have had their share of answers, and when they go on.
+    resting: Option<(Instant, SortedSet<ConnectionId>)>,
     /// Closed and not yet told to whoever holds requests of theirs.
     closed: Vec<ConnectionId>,
     idle_check_at: Option<Instant>,
@@ -87,14 +85,13 @@ pub(super) struct Network {
 impl Network {
     pub fn new(limits: NetworkLimits, stages: StageTimes) -> Self {
         Self {
-            limits,
+            requests_in_hand_max: limits.requests_in_hand_max,
             stages,
             connections: SortedMap::new(),
             processors: Vec::new(),
             next_processor: 0,
-            starved: VecDeque::new(),
-            unfinished_check_at: None,
-            memory: 0,
+            room: Room::new(limits.request_memory_max),
+            resting: None,
             closed: Vec::new(),
             idle_check_at: None,
         }
@@ -206,19 +203,15 @@ impl Network {
     fn receive(&mut self, turn: &mut Turn<'_>, id: ConnectionId, bytes_max: u32) -> Option<Request> {
         let connection = self.connections.get_mut(&id)?;
         connection.is_runnable = false;
-        let memory_left = self.limits.request_memory_max.saturating_sub(self.memory);
-        let next = connection.next(turn, bytes_max, self.limits.requests_in_hand_max, memory_left);
-        self.memory += std::mem::take(&mut connection.newly_reserved);
-        match next {
+        match connection.next(turn, bytes_max, self.requests_in_hand_max, &mut self.room) {
             Next::Request(request) => {
                 self.make_runnable(id);
                 return Some(request);
             }
             Next::Nothing => self.adjust_reading(turn, id, false),
             Next::Held => self.adjust_reading(turn, id, true),
-            Next::Starved => {
-                self.starved.push_back(id);
-                self.unfinished_check_at.get_or_insert(turn.now.monotonic + UNFINISHED_MAX);
+            Next::Resting => {
+                self.resting.get_or_insert((turn.now.monotonic + REST, SortedSet::new())).1.insert(id);
                 self.adjust_reading(turn, id, true);
             }
             Next::Close(why) => self.close(turn, id, why),
@@ -242,8 +235,9 @@ impl Network {
         let processor = connection.processor;
         connection.set_answer(request, frame.map_or(Answer::Nothing, Answer::Frame));
         while let Some((request, bytes, answer)) = connection.next_answer() {
-            self.memory -= bytes;
+            self.room.bytes -= bytes;
             if let Answer::Frame(frame) = answer {
+                connection.on_answered(turn.now.monotonic, frame.len());
                 turn.note(Event::ResponseQueued { request, processor });
                 let response = Response { request, connection: id, frame };
                 self.processors[processor as usize].responses.push_back(response);
@@ -256,29 +250,34 @@ impl Network {
 
     /// Bytes of requests that are read or in hand, from here on.
     pub fn limit_memory(&mut self, request_bytes: u64) {
-        self.limits.request_memory_max = request_bytes;
+        self.room.bytes_max = request_bytes;
         self.feed_starved();
     }
 
     pub fn next_deadline(&self, now: Instant) -> Option<Instant> {
         let processors = self.processors.iter().filter_map(|processor| processor.next_deadline(now));
-        processors.fold(sooner(self.idle_check_at, self.unfinished_check_at), |soonest, due| sooner(soonest, Some(due)))
+        let own = [self.idle_check_at, self.room.next_deadline(), self.resting.as_ref().map(|(until, _)| *until)];
+        processors.chain(own.into_iter().flatten()).min()
     }
 
     pub fn on_tick(&mut self, turn: &mut Turn<'_>, config: &BrokerConfig) {
-        self.close_unfinished(turn);
+        let now = turn.now.monotonic;
+        if let Some((_, rested)) = self.resting.take_if(|(until, _)| *until <= now) {
+            rested.iter().for_each(|id| self.make_runnable(*id));
+        }
+        if self.room.take_due(now) {
+            self.make_room(turn);
+        }
         self.close_idle(turn, config);
     }
 
-    /// Closes connections that announced a frame and do not send it, while others wait for what was set aside.
-    fn close_unfinished(&mut self, turn: &mut Turn<'_>) {
+    /// Closes connections that announced a frame and do not send it, or have much waiting at their own wish, while others wait for
+    /// what was set aside.
+    fn make_room(&mut self, turn: &mut Turn<'_>) {
         let now = turn.now.monotonic;
-        if self.unfinished_check_at.is_none_or(|at| at > now) {
-            return;
-        }
-        self.unfinished_check_at = Some(now + UNFINISHED_MAX);
-        let is_late = |connection: &Connection| connection.awaited_since().is_some_and(|at| at + UNFINISHED_MAX <= now);
-        self.close_each(turn, CloseReason::Unfinished, is_late);
+        let is_late = |since: Option<Instant>| since.is_some_and(|since| since + room::PATIENCE <= now);
+        self.close_each(turn, CloseReason::Unfinished, |connection| is_late(connection.awaited_since()));
+        self.close_each(turn, CloseReason::Hoarding, |connection| is_late(connection.hoarding_since()));
     }
 
     /// Closes connections that were silent for `connections.max.idle.ms` while nothing of theirs was in hand.
@@ -302,7 +301,7 @@ impl Network {
 
     fn forget(&mut self, turn: &mut Turn<'_>, connection: Connection, why: CloseReason) {
         turn.note(Event::ConnectionClosed { connection: connection.id, why });
-        self.memory -= connection.memory();
+        self.room.on_closed(connection.id, connection.memory());
         self.processors[connection.processor as usize].forget(connection.id);
         self.closed.push(connection.id);
         self.feed_starved();
@@ -317,10 +316,7 @@ impl Network {
     }
 
     fn feed_starved(&mut self) {
-        if self.memory < self.limits.request_memory_max {
-            self.unfinished_check_at = None;
-            std::mem::take(&mut self.starved).into_iter().for_each(|id| self.make_runnable(id));
-        }
+        self.room.hopeful().into_iter().for_each(|id| self.make_runnable(id));
     }
 
     /// Stops reading a connection that may not go on and has enough to go on with; reads it again once it may.

@@ -10,7 +10,7 @@ use super::{
 
 configs! { BrokerConfig;
     /// Processors: each owns some connections and a response queue.
-    network_threads: u32 = "num.network.threads", true, "3", positive;
+    network_threads: u32 = "num.network.threads", true, "3", |count| within((*count).into(), 1, 1_000);
     /// Handler slots: how many requests may be worked on at once.
     io_threads: u32 = "num.io.threads", true, "8", |count| within((*count).into(), 1, 10_000);
     /// Requests that may wait in the request queue before reading stops.

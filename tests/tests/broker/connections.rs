@@ -3,7 +3,9 @@
 use bytes::{BufMut, Bytes, BytesMut};
 use ottla_contract::frames::{self, FetchFrom};
 use ottla_core::{
-    broker::NetworkLimits,
+    broker::{NetworkLimits, stages::Span},
+    effect::Input,
+    ids::ConnectionId,
     rng::Rng,
     trace::{Event, event::CloseReason},
 };
@@ -125,6 +127,27 @@ fn a_connection_that_may_not_go_on_is_read_no_further() {
     assert_eq!(std::iter::from_fn(|| broker.receive(1)).count(), 1 + count);
 }
 
+/// P3: one request is with the handler, one in the queue, one with the processor, and the others are not read.
+#[test]
+fn a_full_request_queue_pauses_reading() {
+    let mut options =
+        configured(&[("queued.max.requests", "1"), ("num.io.threads", "1"), ("num.network.threads", "1")]);
+    options.stages.handle = Span { min: 100_000, max: 100_000 };
+    let mut broker = start(options);
+    let connections: Vec<u64> = (1..=5).map(|connection| broker.open(connection)).collect();
+    // What lies unread is let be up to a bound.
+    let long = frames::produce(1, 1, "none", 0, &batch(&"x".repeat(400_000)));
+    connections.iter().for_each(|connection| broker.send(*connection, &long));
+    let paused =
+        |broker: &Driven<Node>| connections.iter().copied().filter(|id| broker.is_paused(*id)).collect::<Vec<_>>();
+    assert_eq!(paused(&broker), [4, 5]);
+    broker.wait(1_000);
+    assert_eq!(paused(&broker), []);
+    assert!(connections.iter().all(|connection| broker.receive(*connection).is_some()));
+    let depth = |event| if let Event::RequestQueued { depth, .. } = event { Some(depth) } else { None };
+    assert_eq!(events(&broker).into_iter().filter_map(depth).max(), Some(1));
+}
+
 /// P3, of what requests cost.
 #[test]
 fn memory_of_requests_is_bounded_and_begun_ones_end() {
@@ -166,6 +189,52 @@ fn a_frame_that_never_comes_keeps_others_waiting_for_two_seconds() {
     broker.wait(100);
     assert_eq!(produced(&mut broker, 2), Some(Produced { error: 0, base_offset: 0 }));
     assert_eq!(closed_because(&broker), [CloseReason::Unfinished]);
+}
+
+/// What has come whole has room of its own.
+#[test]
+fn frames_that_are_only_announced_keep_no_whole_one_waiting() {
+    let mut broker = with_topic(options());
+    for connection in 10..40 {
+        broker.open(connection);
+        broker.send(connection, &(16_i32 << 20).to_be_bytes());
+    }
+    broker.send(1, &produce(6, -1, "at once"));
+    assert_eq!(produced(&mut broker, 1), Some(Produced { error: 0, base_offset: 0 }));
+    assert_eq!(closed_because(&broker), []);
+}
+
+/// Bytes behind a request's last field are passed over, and take their room.
+#[test]
+fn a_large_request_that_wishes_to_wait_keeps_others_waiting_for_two_seconds() {
+    let network = NetworkLimits { request_memory_max: 100_000, ..NetworkLimits::default() };
+    let mut broker = with_topic(limited(network));
+    let modest = frames::fetch(9, FetchFrom { wait: 600_000, ..from(0) });
+    let padded = [&(100_000_i32.to_be_bytes())[..], &modest[4..], &vec![0; 100_004 - modest.len()]].concat();
+    for (connection, frame) in [(2, &modest[..]), (3, &padded)] {
+        broker.open(connection);
+        broker.send(connection, frame);
+    }
+    broker.wait(60_000);
+    broker.send(1, &frames::api_versions(5));
+    broker.wait(1_900);
+    assert_eq!((broker.receive(1), closed_because(&broker)), (None, vec![]));
+    broker.wait(200);
+    assert!(broker.receive(1).is_some() && broker.is_closed(3) && !broker.is_closed(2));
+    assert_eq!(closed_because(&broker), [CloseReason::Hoarding]);
+}
+
+/// P3, of what answers cost: a turn ends, so that they go out and others are heard.
+#[test]
+fn a_connection_that_asks_for_much_at_once_is_answered_in_parts() {
+    let mut broker = with_topic(options());
+    assert_eq!(frames::produced(broker.ask(1, &produce(5, -1, &"x".repeat(1_000_000)))).error, 0);
+    let bytes = fetch(0).repeat(20).into();
+    broker.turn(Input::Bytes { connection: ConnectionId(1), bytes });
+    let answers = |broker: &mut Driven<Node>| std::iter::from_fn(|| broker.receive(1)).count();
+    assert_eq!(answers(&mut broker), 5);
+    broker.wait(10);
+    assert_eq!(answers(&mut broker), 15);
 }
 
 #[test]

@@ -8,8 +8,8 @@ impl Network {
         let connections = || self.connections.values();
         Audit {
             request_bytes: connections().map(Connection::memory).sum(),
-            request_bytes_counted: self.memory,
-            request_bytes_max: self.limits.request_memory_max,
+            request_bytes_counted: self.room.bytes,
+            request_bytes_max: self.room.bytes_max,
             read_ahead_most: connections().map(Connection::buffered).max().unwrap_or(0),
             in_hand: connections().map(Connection::in_hand).sum(),
             ..Audit::default()

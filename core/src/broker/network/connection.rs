@@ -7,6 +7,7 @@ use std::{
 
 use bytes::Bytes;
 
+use super::room::Room;
 use crate::{
     broker::{api::Ask, request_queue::Request},
     effect::{Frame, Listener},
@@ -16,6 +17,13 @@ use crate::{
     turn::Turn,
     wire::{Api, FrameSplitter, HeaderError, RequestHead},
 };
+
+/// Bytes of answers that a connection gets at one moment before it rests: a few bytes may ask for very many, again and again.
+const SHARE_BYTES: u64 = 4 << 20;
+/// What the least answer counts for.
+const ANSWER_BYTES_MIN: u64 = 4 << 10;
+/// So much may wait for as long as it wishes: of all connections together it leaves room.
+const MODEST_BYTES: u64 = 16 << 10;
 
 /// What a request ended with.
 #[derive(Clone, Debug)]
@@ -31,10 +39,10 @@ pub(super) enum Next {
     Request(Request),
     /// No whole frame is there.
     Nothing,
-    /// One is there, but those before it must be answered first.
+    /// Those before it must be answered first, or it waits for memory.
     Held,
-    /// Its length does not fit into the memory that is left.
-    Starved,
+    /// It has had its share of answers for the moment.
+    Resting,
     Close(CloseReason),
 }
 
@@ -49,7 +57,7 @@ impl From<Unread> for Next {
     fn from(why: Unread) -> Self {
         match why {
             Unread::Nothing => Self::Nothing,
-            Unread::Starved => Self::Starved,
+            Unread::Starved => Self::Held,
             Unread::Close(why) => Self::Close(why),
         }
     }
@@ -66,8 +74,8 @@ pub(super) struct Connection {
     pub is_paused: bool,
     /// It is in the network's line of runnable ones.
     pub is_runnable: bool,
-    /// Set aside by the latest `next` and not yet counted by the network.
-    pub newly_reserved: u64,
+    /// When it was answered last, and how many bytes at that moment.
+    answered: (Instant, u64),
     splitter: FrameSplitter,
     /// Of the frame under way, or of `held`.
     reserved: u64,
@@ -95,7 +103,7 @@ impl Connection {
             last_active: now,
             is_paused: false,
             is_runnable: false,
-            newly_reserved: 0,
+            answered: (now, 0),
             splitter: FrameSplitter::default(),
             reserved: 0,
             reserved_at: now,
@@ -132,13 +140,29 @@ impl Connection {
         (self.reserved > 0 && self.held.is_none() && !self.is_runnable).then_some(self.reserved_at)
     }
 
+    /// Since when it has much set aside for requests that may wait as long as they ask to. Records are not meant: theirs is no wish.
+    pub fn hoarding_since(&self) -> Option<Instant> {
+        let is_records = |request: &InHand| request.api == Api::Produce;
+        let held = self.held.as_ref().map_or(0, |_| self.reserved);
+        let waiting = self.in_hand.iter().filter(|request| !is_records(request)).map(|request| request.bytes);
+        (held + waiting.sum::<u64>() > MODEST_BYTES).then_some(self.last_active)
+    }
+
+    pub fn on_answered(&mut self, now: Instant, bytes: u64) {
+        let before = if self.answered.0 == now { self.answered.1 } else { 0 };
+        self.answered = (now, before + bytes.max(ANSWER_BYTES_MIN));
+    }
+
     /// The next request, if there is one and it may go on.
-    pub fn next(&mut self, turn: &mut Turn<'_>, bytes_max: u32, in_hand_max: u32, memory_left: u64) -> Next {
+    pub fn next(&mut self, turn: &mut Turn<'_>, bytes_max: u32, in_hand_max: u32, room: &mut Room) -> Next {
         if self.in_hand.len() >= in_hand_max as usize {
             return Next::Held;
         }
+        if self.answered >= (turn.now.monotonic, SHARE_BYTES) && self.buffered() > 0 {
+            return Next::Resting;
+        }
         if self.held.is_none() {
-            match self.read(turn, bytes_max, memory_left) {
+            match self.read(turn, bytes_max, room) {
                 Ok(request) => self.held = Some(request),
                 Err(why) => return why.into(),
             }
@@ -157,17 +181,17 @@ impl Connection {
         Next::Request(request)
     }
 
-    fn read(&mut self, turn: &mut Turn<'_>, bytes_max: u32, memory_left: u64) -> Result<Request, Unread> {
+    fn read(&mut self, turn: &mut Turn<'_>, bytes_max: u32, room: &mut Room) -> Result<Request, Unread> {
         let bad_length = |_| Unread::Close(CloseReason::FrameLength);
         let Some(bytes) = self.splitter.frame_bytes(bytes_max).map_err(bad_length)? else {
             return Err(Unread::Nothing);
         };
         if self.reserved == 0 {
-            if memory_left == 0 {
+            let (now, bytes) = (turn.now.monotonic, u64::from(bytes));
+            if !room.take(now, self.id, bytes, self.buffered() >= bytes) {
                 return Err(Unread::Starved);
             }
-            self.reserved = u64::from(bytes);
-            (self.newly_reserved, self.reserved_at) = (self.reserved, turn.now.monotonic);
+            (self.reserved, self.reserved_at) = (bytes, now);
         }
         let Some(frame) = self.splitter.next_frame(bytes_max).map_err(bad_length)? else { return Err(Unread::Nothing) };
         let (head, body) = RequestHead::decode(frame.clone(), self.listener, bytes_max).map_err(|why| {

@@ -247,6 +247,7 @@ export const en = {
   'why.unencodable': 'the answer does not fit the version asked in',
   'why.acks0-failed': 'a produce without answer failed',
   'why.idle': 'idle for too long',
+  'why.hoarding': 'a large request kept waiting, and others needed its room',
   'why.unfinished': 'a request did not come whole, and others needed its room',
   'why.other-topic': 'files of a deleted topic of that name removed',
   'why.snapshot-damaged': 'a damaged snapshot of producers removed',

@@ -236,6 +236,7 @@ export const zhHans: Catalogue = {
   'why.unencodable': '应答无法用所请求的版本表达',
   'why.acks0-failed': '一个不要应答的写入失败了',
   'why.idle': '空闲太久',
+  'why.hoarding': '一个很大的请求一直在等待，而其他请求需要它占用的内存',
   'why.unfinished': '请求迟迟没有发完，而其他请求需要它占用的内存',
   'why.other-topic': '已移除同名旧主题的文件',
   'why.snapshot-damaged': '已移除损坏的生产者快照',
