@@ -81,6 +81,18 @@ fn another_controller_takes_over() {
 }
 
 #[test]
+fn what_was_forwarded_to_a_controller_that_stands_still_goes_to_the_next() {
+    let mut world = world("expect serving 1 within 10s\ncreate topic first\nexpect ok\n");
+    world.run_until(Instant::from_millis(12_000));
+    let first = controllers(&world)[0];
+    assert_ne!(first, BrokerId(1), "the script asks through the first broker");
+    world.command(&format!("pause {first} for 40s; create topic second")).expect("it can be paused");
+    world.run_until(Instant::from_millis(20_000));
+    let broker = world.servers()[0].node.as_ref().and_then(|node| node.broker()).expect("it serves");
+    assert!(broker.topics().catalog.topic_named("second").is_some(), "{}", told(&world));
+}
+
+#[test]
 fn a_log_begins_with_a_snapshot_after_a_while() {
     let topics: String = (0..30).map(|topic| format!("create topic t{topic} partitions=3\nexpect ok\n")).collect();
     let mut world = world(&format!("row commit\nexpect serving 1 within 10s\n{topics}power off 2 for 1s\n"));

@@ -124,6 +124,10 @@ impl Errand {
         }
     }
 
+    pub(super) fn forwarded_bytes(&self) -> usize {
+        if let Self::Forward(_, letter) = self { letter.frame.len() } else { 0 }
+    }
+
     fn api(&self) -> Api {
         match self {
             Self::Quorum(_, Question::Vote { .. }) => Api::Vote,

@@ -23,6 +23,8 @@ use crate::{
 
 /// Errands that wait for one peer's connection at most.
 const WAITING_MAX: usize = 1_000;
+/// And bytes of clients' requests among them: whoever has gone meanwhile counts for no memory of requests any more.
+const WAITING_BYTES_MAX: usize = 16 << 20;
 /// `socket.connection.setup.timeout.ms`, shorter than Kafka's 10 s: an election does not wait for it.
 const DIAL_TIMEOUT: Duration = Duration::from_secs(2);
 /// `reconnect.backoff.ms` and `reconnect.backoff.max.ms` as `KafkaRaftManager` has them.
@@ -119,11 +121,25 @@ impl Links {
         }
         let route = (to, errand.lane());
         let link = self.links.entry(route).or_default();
-        if link.waiting.len() >= WAITING_MAX {
+        let bytes = link.waiting.iter().map(|(errand, _)| errand.forwarded_bytes());
+        if link.waiting.len() >= WAITING_MAX || bytes.sum::<usize>() >= WAITING_BYTES_MAX {
             return self.lose(to, errand, Lost::Full);
         }
         link.waiting.push_back((errand, turn.now.monotonic + patience));
         self.pursue(turn, route);
+    }
+
+    /// Gives up clients' requests that went to others than `controller`: one that stands still or is cut off never says that
+    /// it decides no more.
+    pub fn forward_only_to(&mut self, turn: &mut Turn<'_>, controller: BrokerId) {
+        let others = self.links.keys().filter(|(peer, lane)| *lane == Lane::Forward && *peer != controller);
+        for route in others.copied().collect::<Vec<Route>>() {
+            if self.open(route).is_some_and(|open| !open.is_idle()) {
+                self.close(turn, route, Lost::Disconnected);
+            }
+            let waiting = std::mem::take(&mut self.links.entry(route).or_default().waiting);
+            waiting.into_iter().for_each(|(errand, _)| self.lose(route.0, errand, Lost::Disconnected));
+        }
     }
 
     /// Errands that ended since this was called last, in order.
@@ -286,7 +302,10 @@ impl Links {
         if !open.is_idle() || why == Lost::Unreadable {
             self.rest(turn, route.0);
         }
-        open.into_errands().for_each(|errand| self.lose(route.0, errand, why));
+        // Only the answer that was due is known to be none.
+        let of_others = if why == Lost::Unreadable { Lost::Disconnected } else { why };
+        let whys = std::iter::once(why).chain(std::iter::repeat(of_others));
+        open.into_errands().zip(whys).for_each(|(errand, why)| self.lose(route.0, errand, why));
     }
 
     fn rest(&mut self, turn: &mut Turn<'_>, peer: BrokerId) {

@@ -79,6 +79,9 @@ impl Cluster {
         }
         self.is_elected = is_here;
         broker.on_controller(standing.leader.filter(|_| !is_here), false);
+        if let Some(leader) = standing.leader {
+            self.links.forward_only_to(turn, leader);
+        }
         if let Some(registration) = &mut self.registration {
             registration.hurry(turn.now.monotonic);
         }

@@ -1,7 +1,9 @@
 //! Links of one member, one input at a time.
 
+use std::net::Ipv4Addr;
+
 use super::{
-    super::{Asked, Reply, Told, read, tests::member, write},
+    super::{Asked, Letter, Reply, Told, read, tests::member, write},
     *,
 };
 use crate::{
@@ -264,6 +266,44 @@ fn nobody_waits_without_bound() {
     assert_eq!(stage.heard(), [(0, Err(Lost::Unreachable))]);
     (0..=WAITING_MAX as u64).for_each(|ask| stage.ask(begin(ask)));
     assert_eq!(stage.heard(), [(WAITING_MAX as u64, Err(Lost::Full))]);
+}
+
+fn forward(bytes: usize) -> Errand {
+    Errand::Forward(RequestId(1), Letter { frame: vec![0; bytes].into(), host: Ipv4Addr::LOCALHOST.into() })
+}
+
+fn lost(stage: &mut Stage) -> Vec<Lost> {
+    stage.links.take_heard().into_iter().filter_map(|heard| heard.what.err()).collect()
+}
+
+#[test]
+fn no_bytes_wait_without_bound() {
+    let mut stage = Stage::new();
+    (0..3).for_each(|_| stage.ask(forward(WAITING_BYTES_MAX / 2)));
+    assert_eq!(lost(&mut stage), [Lost::Full]);
+}
+
+#[test]
+fn an_answer_that_is_none_says_nothing_of_those_behind_it() {
+    let mut stage = Stage::new();
+    (0..2).for_each(|_| stage.ask(forward(10)));
+    let dial = stage.dials()[0];
+    let connection = stage.dialled(dial);
+    stage.turn(|links, turn| links.on_bytes(turn, connection, Bytes::from_static(&[0x7f; 4])));
+    assert_eq!(lost(&mut stage), [Lost::Unreadable, Lost::Disconnected]);
+}
+
+#[test]
+fn what_was_forwarded_is_given_up_once_another_decides() {
+    let mut stage = Stage::new();
+    (0..7).for_each(|_| stage.ask(forward(10)));
+    let dial = stage.dials()[0];
+    let connection = stage.dialled(dial);
+    stage.ask(begin(1));
+    stage.turn(|links, turn| links.forward_only_to(turn, BrokerId(2)));
+    assert_eq!((lost(&mut stage), stage.closed()), (vec![], vec![]));
+    stage.turn(|links, turn| links.forward_only_to(turn, BrokerId(3)));
+    assert_eq!((lost(&mut stage), stage.closed()), (vec![Lost::Disconnected; 7], vec![connection]));
 }
 
 #[test]
