@@ -10,6 +10,9 @@ use crate::{
     sorted::{SortedMap, SortedSet},
 };
 
+/// Longest value that is kept, as in Kafka.
+const VALUE_BYTES_MAX: usize = i16::MAX as usize;
+
 /// What one edit does (`AlterConfigOp.OpType`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ConfigOperation {
@@ -135,7 +138,14 @@ fn edited(
         let (kind, default) =
             row(&edit.name).ok_or_else(|| refused(of, "", ConfigError::UnknownName(edit.name.clone())))?;
         let before = overrides.get(&edit.name).map_or(default, String::as_str);
-        edited.insert(edit.name.clone(), edit.applied_to(before, kind)?);
+        let value = edit.applied_to(before, kind)?;
+        if value.len() > VALUE_BYTES_MAX {
+            let why = format!(
+                "The configuration value cannot be added because it exceeds the maximum value size of {VALUE_BYTES_MAX} bytes."
+            );
+            return Err(Refused::new(ErrorCode::InvalidConfig, why));
+        }
+        edited.insert(edit.name.clone(), value);
     }
     Ok(edited)
 }

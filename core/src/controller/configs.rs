@@ -18,9 +18,6 @@ use crate::{
     sorted::SortedMap,
 };
 
-/// Longest value that is kept, as in Kafka.
-const VALUE_BYTES_MAX: usize = i16::MAX as usize;
-
 /// All edits of one resource, which are made together or not at all.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ConfigAlteration {
@@ -58,12 +55,6 @@ impl Draft<'_> {
                 return Err(Refused::new(ErrorCode::InvalidRequest, why));
             }
         };
-        if wanted.values().any(|value| value.len() > VALUE_BYTES_MAX) {
-            let why = format!(
-                "The configuration value cannot be added because it exceeds the maximum value size of {VALUE_BYTES_MAX} bytes."
-            );
-            return Err(Refused::new(ErrorCode::InvalidConfig, why));
-        }
         self.check_batch(edits.len() + 1)?;
         let mut is_min_in_sync_set = false;
         for edit in edits {

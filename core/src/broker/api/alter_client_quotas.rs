@@ -10,6 +10,7 @@
 //!
 //! Differs from Kafka
 //! - Quotas are kept and told; nobody is held to them.
+//! - An entity that is named twice is altered twice; Kafka alters it once and says INVALID_REQUEST.
 //! - An address is a number: names of hosts are not looked up.
 //! - A broker on its own keeps none (UNSUPPORTED_VERSION).
 

@@ -20,8 +20,9 @@ use kafka_wire_core::StrBytes;
 
 use super::{
     Ask, Handled,
-    describe_configs::{BROKER_RESOURCE, TOPIC_RESOURCE},
+    describe_configs::{BROKER_RESOURCE, TOPIC_RESOURCE, resource_key},
     incremental_alter_configs::{Row, decide_rows},
+    named_twice,
 };
 use crate::{
     broker::{Topics, decide::Due},
@@ -101,9 +102,15 @@ fn as_edits(request: &AlterConfigsRequest, set: impl Fn(&Asked) -> Vec<String>) 
         (edit.name, edit.config_operation, edit.value) = (name, operation as i8, value);
         edit
     };
+    let twice =
+        named_twice(request.resources.iter().map(|asked| resource_key(asked.resource_type, &asked.resource_name)));
     let resources = request.resources.iter().map(|asked| {
         let mut resource = AlterConfigsResource::default();
         (resource.resource_type, resource.resource_name) = (asked.resource_type, asked.resource_name.clone());
+        // It will be refused, and a few bytes would stand for all that is set each time.
+        if twice.contains(&resource_key(asked.resource_type, &asked.resource_name)) {
+            return resource;
+        }
         let wanted = asked.configs.iter();
         let wanted = wanted.map(|config| edit(config.name.clone(), ConfigOperation::Set, config.value.clone()));
         let is_wanted = |name: &String| asked.configs.iter().any(|config| &*config.name == name.as_str());

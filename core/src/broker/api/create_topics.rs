@@ -40,6 +40,13 @@ use crate::{
     turn::Turn,
 };
 
+/// What a request that only validates would have made so far: it needs room too.
+#[derive(Default)]
+struct Planned {
+    topics: usize,
+    partitions: i32,
+}
+
 impl Topics {
     pub(in crate::broker) fn on_create_topics(
         &mut self,
@@ -47,7 +54,7 @@ impl Topics {
         ask: Ask,
         request: CreateTopicsRequest,
     ) -> Handled {
-        let mut changes = Vec::new();
+        let (mut changes, mut planned) = (Vec::new(), Planned::default());
         let mut results = Vec::with_capacity(request.topics.len());
         let twice = named_twice(request.topics.iter().map(|asked| &asked.name));
         let mut untold = twice.clone();
@@ -55,7 +62,8 @@ impl Topics {
             let made = match twice.contains(&asked.name) {
                 true if !untold.remove(&asked.name) => continue,
                 true => Err(Refused::new(ErrorCode::InvalidRequest, "Duplicate topic name.")),
-                false => self.create_asked(turn, asked, request.validate_only, &mut changes),
+                false if request.validate_only => self.plan_asked(asked, &mut planned),
+                false => self.create_asked(turn, asked, &mut changes),
             };
             results.push(self.created_result(turn, ask, asked, made));
         }
@@ -76,18 +84,24 @@ impl Topics {
         ask.after_commit(version, request.timeout_ms, answer)
     }
 
+    fn plan_asked(&self, asked: &CreatableTopic, before: &mut Planned) -> Result<Topic, Refused> {
+        check_topic_name(&asked.name)?;
+        let topic = self.catalog.plan_topic(&new_topic(asked)?)?;
+        let with_it =
+            Planned { topics: before.topics + 1, partitions: before.partitions.saturating_add(topic.partitions) };
+        self.catalog.check_room(with_it.topics, with_it.partitions)?;
+        *before = with_it;
+        Ok(topic)
+    }
+
     fn create_asked(
         &mut self,
         turn: &mut Turn<'_>,
         asked: &CreatableTopic,
-        validate_only: bool,
         changes: &mut Vec<Change>,
     ) -> Result<Topic, Refused> {
         check_topic_name(&asked.name)?;
         let new = new_topic(asked)?;
-        if validate_only {
-            return self.catalog.plan_topic(&new);
-        }
         changes.extend(self.catalog.create_topic(turn.rng, &new)?);
         let missing = || Refused::new(ErrorCode::UnknownServerError, "the topic is gone again");
         self.catalog.topic_named(&new.name).cloned().ok_or_else(missing)

@@ -123,10 +123,13 @@ impl Topics {
 }
 
 fn takes(named: &mut Named, resource: &DescribeConfigsResource) -> bool {
-    // A broker's id has as many spellings as zeros fit before it.
-    let id = resource.resource_name.parse::<i32>().ok().filter(|_| resource.resource_type == BROKER_RESOURCE);
-    let id = id.map(|id| id.to_string());
-    named.parts_of(id.as_deref().unwrap_or(&resource.resource_name))(resource.resource_type.into())
+    let (kind, name) = resource_key(resource.resource_type, &resource.resource_name);
+    named.parts_of(&name.map_or_else(str::to_owned, |id| id.to_string()))(kind.into())
+}
+
+/// What tells resources apart. A broker's id has as many spellings as zeros fit before it.
+pub(super) fn resource_key(kind: i8, name: &str) -> (i8, Result<i32, &str>) {
+    (kind, name.parse().ok().filter(|_| kind == BROKER_RESOURCE).ok_or(name))
 }
 
 /// A broker is asked about itself only.

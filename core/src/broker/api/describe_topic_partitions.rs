@@ -98,7 +98,6 @@ impl Topics {
         let replicas = self.told_replicas(TopicPartition { topic, partition: index });
         let mut told = DescribeTopicPartitionsResponsePartition::default();
         told.partition_index = index;
-        told.error_code = replicas.error();
         told.leader_id = replicas.leader.0;
         told.leader_epoch = replicas.leader_epoch;
         told.replica_nodes = numbers(&replicas.replicas);

@@ -28,6 +28,7 @@ use kafka_wire_core::{KafkaEncode, StrBytes};
 
 use super::{
     Ask, Handled,
+    describe_configs::resource_key,
     describe_configs::{BROKER_RESOURCE, TOPIC_RESOURCE},
     named_twice,
 };
@@ -130,8 +131,8 @@ fn check_altered_broker(catalog: &Catalog, name: &str) -> Result<(), Refused> {
     Err(Refused::new(ErrorCode::InvalidRequest, why))
 }
 
-fn key(resource: &AlterConfigsResource) -> (i8, &str) {
-    (resource.resource_type, &resource.resource_name)
+fn key(resource: &AlterConfigsResource) -> (i8, Result<i32, &str>) {
+    resource_key(resource.resource_type, &resource.resource_name)
 }
 
 fn edits(resource: &AlterConfigsResource) -> Result<Vec<ConfigEdit>, Refused> {

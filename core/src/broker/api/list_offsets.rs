@@ -41,6 +41,7 @@ use crate::{
     ids::*,
     log::TimestampSearch,
     replica::Partition,
+    sorted::SortedMap,
     time::Timestamp,
     turn::Turn,
 };
@@ -76,21 +77,22 @@ impl Topics {
         request: ListOffsetsRequest,
         waits: &mut ListOffsetsWaits,
     ) -> Handled {
-        let twice = named_twice(
-            request
-                .topics
-                .iter()
-                .flat_map(|topic| topic.partitions.iter().map(|asked| (&*topic.name, asked.partition_index))),
-        );
+        // Each name by a number, so that a long one is not compared again for each of its partitions.
+        let numbers: SortedMap<&str, usize> = request.topics.iter().map(|topic| &*topic.name).zip(0..).collect();
+        let twice = named_twice(request.topics.iter().flat_map(|topic| {
+            let number = numbers.get(&*topic.name);
+            topic.partitions.iter().map(move |asked| (number, asked.partition_index))
+        }));
         let mut response = ListOffsetsResponse::default();
         let mut cold = VecDeque::new();
         for topic in &request.topics {
             let mut told = ListOffsetsTopicResponse::default();
             told.name = topic.name.clone();
+            let number = numbers.get(&*topic.name);
             for asked in &topic.partitions {
                 let mut row = ListOffsetsPartitionResponse::default();
                 row.partition_index = asked.partition_index;
-                let is_twice = twice.contains(&(&*topic.name, asked.partition_index));
+                let is_twice = twice.contains(&(number, asked.partition_index));
                 let looked =
                     check(ask, &request, is_twice, asked).and_then(|()| self.look_up(&request, &topic.name, asked));
                 match looked {
@@ -100,7 +102,7 @@ impl Topics {
                         cold.push_back(ColdSearch { id, place, timestamp: asked.timestamp, is_committed });
                     }
                     Ok((_, found)) => tell(ask, &mut row, &found),
-                    Err(error) => row.error_code = ask.refuse(turn, error),
+                    Err(error) => row.error_code = refuse(turn, ask, error),
                 }
                 told.partitions.push(row);
             }
@@ -170,6 +172,12 @@ impl Topics {
             seen => Ok(seen),
         }
     }
+}
+
+/// Clients from before KIP-207 are told something that they know to try again after.
+pub(in crate::broker) fn refuse(turn: &mut Turn<'_>, ask: Ask, error: ErrorCode) -> i16 {
+    let is_unknown = error == ErrorCode::OffsetNotAvailable && ask.version < 5;
+    ask.refuse(turn, if is_unknown { ErrorCode::LeaderNotAvailable } else { error })
 }
 
 /// Where a consumer's sight ends.

@@ -250,7 +250,7 @@ pub(super) struct ToldReplicas {
 }
 
 impl ToldReplicas {
-    pub fn error(&self) -> i16 {
+    fn error(&self) -> i16 {
         if self.leader == NOBODY { ErrorCode::LeaderNotAvailable.code() } else { 0 }
     }
 }

@@ -105,6 +105,15 @@ fn a_topic_that_is_named_twice_is_refused_once() {
     assert_eq!(response.topics.len(), 1);
 }
 
+#[test]
+fn topics_that_are_only_validated_need_room_together() {
+    let mut request = CreateTopicsRequest::default();
+    (request.topics, request.validate_only) = (["a", "b", "c"].map(|name| topic(name, 4_000, 1)).into(), true);
+    let told = TestBroker::new().ask((Api::CreateTopics, 7), &request, Topics::on_create_topics).answer();
+    let errors: Vec<i16> = created(&told).into_iter().map(|(_, error, _)| error).collect();
+    assert_eq!(errors, [0, 0, ErrorCode::PolicyViolation.code()]);
+}
+
 fn delete(broker: &mut TestBroker, topics: &[(Option<&str>, TopicId)]) -> Asked {
     let mut request = DeleteTopicsRequest::default();
     for (name, id) in topics {
@@ -250,6 +259,24 @@ fn alter(broker: &mut TestBroker, version: i16, edits: &[Edits<'_>]) -> Asked {
         request.resources.push(resource);
     }
     broker.ask((Api::IncrementalAlterConfigs, version), &request, Topics::on_incremental_alter_configs)
+}
+
+#[test]
+fn a_broker_is_named_twice_however_it_is_spelled() {
+    let told: IncrementalAlterConfigsResponse =
+        alter(&mut TestBroker::new(), 1, &[(4, "1", &[]), (4, "+01", &[])]).answer();
+    assert!(told.responses.iter().all(|row| row.error_code == ErrorCode::InvalidRequest.code()), "{told:?}");
+}
+
+#[test]
+fn a_list_does_not_grow_beyond_what_every_version_can_tell() {
+    let mut broker = TestBroker::new();
+    let replicas = |from: u32| (from..from + 3_000).map(|index| format!("{index}:1")).collect::<Vec<_>>().join(",");
+    broker.with_topic("one", 1, &[("leader.replication.throttled.replicas", &replicas(1_000))]);
+    let more = replicas(4_000);
+    let edits = [("leader.replication.throttled.replicas", 2, Some(&*more))];
+    let told: IncrementalAlterConfigsResponse = alter(&mut broker, 1, &[(2, "one", &edits)]).answer();
+    assert_eq!(told.responses[0].error_code, ErrorCode::InvalidConfig.code());
 }
 
 #[test]

@@ -2,10 +2,12 @@
 //! a replica that is not in sync gets its records.
 
 use kafka_wire::{
-    DescribeProducersRequest, DescribeProducersResponse, FetchRequest, FetchResponse, ProduceResponse,
+    DescribeProducersRequest, DescribeProducersResponse, FetchRequest, FetchResponse, ListOffsetsRequest,
+    ListOffsetsResponse, ProduceResponse,
     describe_producers_request::TopicRequest,
     fetch_request::{FetchPartition, FetchTopic},
     fetch_response::PartitionData,
+    list_offsets_request::{ListOffsetsPartition, ListOffsetsTopic},
 };
 use kafka_wire_core::Uuid;
 
@@ -219,6 +221,21 @@ fn replicate(broker: &mut TestBroker, high_watermark: Offset) {
 }
 
 /// KIP-207: the leader before it may have acknowledged the second batch.
+/// The error with which the end of the partition is told.
+fn latest(broker: &mut TestBroker, version: i16) -> i16 {
+    let mut partition = ListOffsetsPartition::default();
+    partition.timestamp = -1;
+    let mut topic = ListOffsetsTopic::default();
+    (topic.name, topic.partitions) =
+        (broker.topics.catalog.topic(PARTITION.topic).unwrap().name.as_str().into(), vec![partition]);
+    let mut request = ListOffsetsRequest::default();
+    (request.replica_id, request.topics) = (-1, vec![topic]);
+    let asked = broker.ask((Api::ListOffsets, version), &request, |topics, turn, ask, request| {
+        topics.on_list_offsets(turn, ask, request, &mut Default::default())
+    });
+    asked.answer::<ListOffsetsResponse>().topics[0].partitions[0].error_code
+}
+
 #[test]
 fn a_new_leader_does_not_say_that_there_is_no_record_before_it_knows() {
     let mut broker = broker(2, &[]);
@@ -231,6 +248,10 @@ fn a_new_leader_does_not_say_that_there_is_no_record_before_it_knows() {
     let search = |broker: &TestBroker, time| broker.topics.search(PARTITION, time, false);
     assert!(matches!(search(&broker, 2), Ok(TimestampSearch::Found { offset: 1, .. })));
     assert_eq!(search(&broker, 3).err(), Some(ErrorCode::OffsetNotAvailable));
+    assert_eq!(
+        [4, 5].map(|version| latest(&mut broker, version)),
+        [ErrorCode::LeaderNotAvailable, ErrorCode::OffsetNotAvailable].map(ErrorCode::code)
+    );
     let level = FollowerPosition { replica: BrokerId(2), epoch: 2, log_end: 4, log_start: 0 };
     broker.turn(|topics, turn| topics.partitions.on_position(turn, PARTITION, level));
     assert!(matches!(search(&broker, 3), Ok(TimestampSearch::NotFound)));

@@ -12,7 +12,10 @@ use super::Released;
 use crate::{
     broker::{
         Topics,
-        api::{Ask, Handled, list_offsets::tell},
+        api::{
+            Ask, Handled,
+            list_offsets::{refuse, tell},
+        },
     },
     error::ErrorCode,
     ids::*,
@@ -77,7 +80,7 @@ impl OffsetSearch {
                     return Some(io);
                 }
                 Ok(found) => tell(self.ask, row(&mut self.response, first.place)?, &found),
-                Err(error) => row(&mut self.response, first.place)?.error_code = self.ask.refuse(turn, error),
+                Err(error) => row(&mut self.response, first.place)?.error_code = refuse(turn, self.ask, error),
             }
             self.cold.pop_front();
             let next = self.cold.front()?;

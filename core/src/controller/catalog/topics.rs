@@ -117,7 +117,7 @@ impl Catalog {
     }
 
     /// A cluster in a tab is not endless: Kafka has no such bound, and answers `POLICY_VIOLATION` for a policy's.
-    pub(super) fn check_room(&self, topics: usize, partitions: i32) -> Result<(), Refused> {
+    pub fn check_room(&self, topics: usize, partitions: i32) -> Result<(), Refused> {
         let limits = &self.limits;
         let fits = self.topics.len() + topics <= limits.topics_max
             && self.partitions() + i64::from(partitions) <= limits.partitions_max;

@@ -4,6 +4,14 @@ use super::*;
 use crate::{broker::tests::TestBroker, wire::Api};
 
 #[test]
+fn what_is_named_twice_is_not_looked_up() {
+    let mut request = AlterConfigsRequest::default();
+    request.resources = vec![Asked::default(); 2];
+    let edits = as_edits(&request, |_| vec!["retention.ms".to_owned()]);
+    assert!(edits.resources.len() == 2 && edits.resources.iter().all(|resource| resource.configs.is_empty()));
+}
+
+#[test]
 fn a_topic_has_what_is_named_and_nothing_else() {
     let mut broker = TestBroker::new();
     broker.with_topic("topic", 1, &[("retention.ms", "5"), ("segment.bytes", "2000000")]);
