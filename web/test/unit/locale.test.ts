@@ -127,7 +127,11 @@ test('whatever a screen says is there when it is: among the page’s words or it
       ...CATALOGUES.filter(([of]) => brought.some(each => of === `the screen ${each}`)).map(([, english]) => english),
     ) as Catalogue;
     const known = { ...en, ...own, ...(['lab', 'lesson'].includes(name) ? { ...labEn, ...codesEn } : {}) };
-    const said = [...source.matchAll(/(?<![#.\w])text\(\s*'([^']+)'/g)].map(match => match[1]!);
+    // What screens share speaks, too, and the one that is opened first has no other's words.
+    const shared = [...source.matchAll(/from '\.\.\/([\w-]+)\.js'/g)].map(([, file]) =>
+      readFileSync(join(screens, `${file}.ts`), 'utf8'),
+    );
+    const said = [...[source, ...shared].join().matchAll(/(?<![#.\w])text\(\s*'([^']+)'/g)].map(match => match[1]!);
     expect([name, said.filter(key => !Object.hasOwn(known, key))]).toEqual([name, []]);
   }
 });

@@ -34,6 +34,7 @@ export const en = {
   'screen.to-brokers': 'Start brokers on the Cluster screen',
   'screen.make-topic': 'Make the first one',
   'screen.recording': 'Stop recording my movements',
+  'terms.title': 'What do these words mean?',
   'screen.failed': 'This screen could not be loaded. Load the page again; the cluster is kept.',
   'screen.cluster': 'Cluster',
   'screen.cluster.about':

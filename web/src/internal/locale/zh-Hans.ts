@@ -29,6 +29,7 @@ export const zhHans: Catalogue = {
   'screen.to-brokers': '到“集群”页面启动 Broker',
   'screen.make-topic': '创建第一个',
   'screen.recording': '停止记录我的移动',
+  'terms.title': '这些词是什么意思？',
   'screen.failed': '这个页面无法加载。请重新加载网页；集群会保留。',
   'screen.cluster': '集群',
   'screen.cluster.about': '每个分区的副本在哪里、各自写到哪里，以及某个 Broker 出故障时会发生什么。',

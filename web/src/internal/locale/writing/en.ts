@@ -10,5 +10,4 @@ export const writingEn = {
     'The leader waits for every replica in sync, and one of them is down: broker {brokers}. The controller is about to take it off the list.',
   'obstacle.gone-for-good':
     'The leader waits for every replica in sync, and one of them is down: broker {brokers}. Only a controller can take it off the list, and there is none.',
-  'terms.title': 'What do these words mean?',
 } as const;

@@ -8,5 +8,4 @@ export const writingZhHans: Record<keyof typeof writingEn, Message> = {
   'obstacle.gone': '领导者要等所有同步副本，而其中的 Broker {brokers} 已停机。控制器即将把它移出名单。',
   'obstacle.gone-for-good':
     '领导者要等所有同步副本，而其中的 Broker {brokers} 已停机。只有控制器能把它移出名单，而现在没有控制器。',
-  'terms.title': '这些词是什么意思？',
 };
