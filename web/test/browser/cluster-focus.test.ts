@@ -37,6 +37,23 @@ test('who is on a record that is deleted stays with its partition', async () => 
   await isAt('[data-partition="0"] th button');
 });
 
+test('who is on a record stays on it as later ones come', async () => {
+  const write = (value: string) =>
+    tab.look(
+      `await ottla.cluster.produce({ topic: 'orders', partition: 0, records: Array(3).fill({ value: of }) })`,
+      value,
+    );
+  await write('milk');
+  await tab.has('.last .value', 'milk');
+  await tab.tabTo('.last a');
+  await tab.driver.press('ArrowDown');
+  await tab.driver.press('ArrowDown');
+  await isAt('[data-offset="3"]');
+  await write('sugar');
+  await tab.has('.last a[data-offset="6"]');
+  await isAt('[data-offset="3"]');
+});
+
 test('who mends everything is at the title', async () => {
   await tab.look(`await ottla.cluster.trouble(1, { diskDelayMs: 1 })`);
   await tab.has('.cluster .card-bar > button');

@@ -15,7 +15,11 @@ export function holdFocus(part: HTMLElement, { near, otherwise, ...how }: Refuge
   if (!control || !part.contains(control) || !control.matches(':focus-visible')) return undefined;
   const place = near(control);
   return () => {
-    if (control.isConnected && !control.matches(':disabled')) return;
+    if (control.isConnected && !control.matches(':disabled')) {
+      // A row that was moved to its new place has lost the focus on the way.
+      if (!root.activeElement) (control as HTMLElement).focus({ preventScroll: true });
+      return;
+    }
     if (!place?.isConnected) return root.querySelector<HTMLElement>(otherwise)?.focus(how);
     // A title reads -1 as it is, and takes the focus only once that is written.
     if (place.tabIndex < 0) place.tabIndex = -1;

@@ -3,16 +3,25 @@
 import { html, nothing, type TemplateResult } from 'lit';
 import { text } from '../locale.js';
 import type { Notice, Notices } from '../notices.js';
+import type { Refuge } from './focus.js';
 import { failureWords, shownText, unconfirmedWords } from './fragments.js';
 import { Part } from './part.js';
+import { rolling } from './rolling.js';
 import { addressOf } from './screens.js';
 
 const STAY = 12_000;
+
+const REFUGE: Refuge = {
+  near: control => control.closest('ul'),
+  otherwise: '#screen-title, #lesson-title, #slider',
+  preventScroll: true,
+};
 
 export class NoticeList extends Part {
   static override properties = { notices: { attribute: false } };
   declare notices: Notices;
 
+  protected override readonly refuge = REFUGE;
   #timer: ReturnType<typeof setTimeout> | undefined;
   /** The success that goes by itself when it has been there for a while. */
   #leaving: number | undefined;
@@ -52,7 +61,9 @@ export class NoticeList extends Part {
         shown.length === 0
           ? nothing
           : html`<ul class="notices" aria-label=${text('notices.title')}>
-            ${shown.map(
+            ${rolling(
+              shown,
+              ({ id }) => id,
               notice =>
                 html`<li class="notice" data-kind=${notice.kind}>
                   <span class="sign" aria-hidden="true">${notice.kind === 'done' ? '✓' : '!'}</span>

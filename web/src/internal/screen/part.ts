@@ -8,8 +8,11 @@
 import { LitElement } from 'lit';
 import type { Changing } from '../changing.js';
 import { watchLanguage } from '../locale.js';
+import { holdFocus, type Refuge } from './focus.js';
 
 export abstract class Part extends LitElement {
+  /** Of a part whose controls go by themselves. */
+  protected readonly refuge?: Refuge;
   #unwatch: (() => void)[] = [];
 
   /** What the part shows anew when it changes. */
@@ -24,6 +27,12 @@ export abstract class Part extends LitElement {
     const update = () => this.requestUpdate();
     this.#unwatch = [watchLanguage(update), ...this.sources().map(source => source.watch(update))];
     update();
+  }
+
+  override update(changed: Map<PropertyKey, unknown>): void {
+    const giveBack = this.refuge && holdFocus(this, this.refuge);
+    super.update(changed);
+    giveBack?.();
   }
 
   override disconnectedCallback(): void {

@@ -7,7 +7,7 @@ import { newest } from '../../landmarks.js';
 import { text } from '../../locale.js';
 import type { PartitionView } from '../../quorum.js';
 import type { BrokerStanding } from '../../../public/types.js';
-import { holdFocus, type Refuge } from '../focus.js';
+import type { Refuge } from '../focus.js';
 import { glossary } from '../glossary.js';
 import { guardComposition, Screen } from '../screen.js';
 import { addressOf } from '../screens.js';
@@ -52,6 +52,7 @@ const REFUGE: Refuge = {
 };
 
 export class ClusterMap extends Screen {
+  protected override readonly refuge = REFUGE;
   /** Brokers that something is being done to. */
   readonly #busy = new Set<number>();
   /** The partition that is asked about, as `topic-partition`. */
@@ -82,12 +83,6 @@ export class ClusterMap extends Screen {
     if (cluster && this.isConnected) this.#records.look(cluster, live);
     if (this.#asked !== undefined) this.#inquiry.follow(this.session);
     this.#tellElections(this.#elections.look(live.standings));
-  }
-
-  override update(changed: Map<PropertyKey, unknown>): void {
-    const giveBack = holdFocus(this, REFUGE);
-    super.update(changed);
-    giveBack?.();
   }
 
   #tellElections(elections: readonly Election[]): void {

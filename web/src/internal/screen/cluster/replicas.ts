@@ -5,6 +5,7 @@ import { number } from '../../format.js';
 import { text } from '../../locale.js';
 import { partitionsOf, standingOf, windowOf, type Host, type PartitionView } from '../../quorum.js';
 import { shownText } from '../fragments.js';
+import { rolling } from '../rolling.js';
 import type { Values } from './replica-records.js';
 import { CELLS, LAST, lastOffsets, lastRecords, strip } from './strip.js';
 
@@ -30,6 +31,8 @@ export function replicaTable(
   partitions: readonly PartitionView[] = partitionsOf(hosts),
 ): TemplateResult | typeof nothing {
   if (partitions.length === 0) return nothing;
+  // By the topic's place, not its name: one that is chosen takes over the rows, which made all at once would hold the page up.
+  const keyOf = ({ topic, index }: PartitionView) => `${partitions.findIndex(row => row.topic === topic)} ${index}`;
   return html`<div class="replicas scroll" tabindex="0" role="group" aria-labelledby="replicas-title">
     <table role="table">
       <caption id="replicas-title" class="visually-hidden">
@@ -41,7 +44,7 @@ export function replicaTable(
           ${hosts.map(({ id }) => html`<th role="columnheader" scope="col">${text('who.broker', { index: id })}</th>`)}
         </tr>
       </thead>
-      ${partitions.map(partition => rows(hosts, partition, known))}
+      ${rolling(partitions, keyOf, partition => rows(hosts, partition, known))}
     </table>
   </div>`;
 }

@@ -4,6 +4,7 @@ import { html, nothing, svg, type TemplateResult } from 'lit';
 import { text } from '../../locale.js';
 import type { Held } from '../../wire/fetch.js';
 import { content } from '../fragments.js';
+import { rolling } from '../rolling.js';
 
 export const CELLS = 16;
 /** Of these what they hold is shown, too. */
@@ -84,7 +85,7 @@ export function lastRecords(
   isDown: boolean,
 ): TemplateResult {
   return html`<ol class="last">
-    ${offsets.map(offset => {
+    ${rolling(offsets, String, offset => {
       const state = cell(offset, ends);
       if (state === 'missing') return html`<li data-cell="missing" aria-hidden="true"></li>`;
       const value = values.get(offset);

@@ -5,6 +5,7 @@ import { failureOf, type Failure } from '../../failure.js';
 import { text, textIfKnown } from '../../locale.js';
 import type { ConfigEntry } from '../../../public/types.js';
 import { failureWords } from '../fragments.js';
+import { rolling } from '../rolling.js';
 import { guardComposition, Screen } from '../screen.js';
 
 /** What makes room and what makes a write count come first. */
@@ -49,13 +50,13 @@ export class SettingsForm extends Screen {
       <section class="card settings" aria-labelledby="screen-title">
           <form @submit=${this.#onSubmit} @keydown=${guardComposition}>
             <p class="quiet-words">${text('settings.words')}</p>
-            <div class="entries">${first.map(entry => this.#entry(entry))}</div>
+            ${this.#list(first)}
             ${
               rest.length === 0
                 ? nothing
                 : html`<details class="more">
                   <summary>${text('settings.more', { count: rest.length })}</summary>
-                  <div class="entries">${rest.map(entry => this.#entry(entry))}</div>
+                  ${this.#list(rest)}
                 </details>`
             }
             ${
@@ -77,6 +78,15 @@ export class SettingsForm extends Screen {
     return html`<p class="failure">
       <span aria-hidden="true">!</span> ${this.#failure ? nothing : text('settings.unloaded')} ${failureWords(failure)}
     </p>`;
+  }
+
+  /** By their names: what was typed for one that goes must not be saved as the value of the next. */
+  #list(entries: readonly ConfigEntry[]) {
+    return html`<div class="entries">${rolling(
+      entries,
+      ({ name }) => name,
+      entry => this.#entry(entry),
+    )}</div>`;
   }
 
   #entry(entry: ConfigEntry) {

@@ -6,11 +6,14 @@ import { duration, number } from '../../format.js';
 import { isKnown } from '../../known.js';
 import { text } from '../../locale.js';
 import { content } from '../fragments.js';
+import { rolling } from '../rolling.js';
 import { addressOf } from '../screens.js';
 import type { Grouping } from './grouping.js';
 import type { LastRead } from './last-read.js';
 
 const VALUE_MAX = 40;
+
+const keyOf = ({ topic, partition }: TopicPartition) => `${topic}-${partition}`;
 
 export function offsetTable(group: Group, grouping: Grouping): TemplateResult | typeof nothing {
   const rows = grouping.partitionsOf(group);
@@ -25,7 +28,7 @@ export function offsetTable(group: Group, grouping: Grouping): TemplateResult | 
         </tr>
       </thead>
       <tbody>
-        ${rows.map(row => {
+        ${rolling(rows, keyOf, row => {
           const { topic, partition } = row;
           const isThis = (of: { topic: string; partition: number }) => of.topic === topic && of.partition === partition;
           const read = group.offsets.find(isThis);

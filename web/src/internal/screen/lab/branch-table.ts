@@ -6,6 +6,7 @@ import type { Branch } from '../../lab/branch.js';
 import { moment } from '../../lab/moment.js';
 import { text } from '../../locale.js';
 import type { Changing } from '../../changing.js';
+import { rolling } from '../rolling.js';
 import { LabScreen } from './lab-screen.js';
 
 export class BranchTable extends LabScreen {
@@ -48,7 +49,11 @@ export class BranchTable extends LabScreen {
               </tr>
             </thead>
             <tbody>
-              ${branches.map(branch => this.#row(branch, current))}
+              ${rolling(
+                branches,
+                branch => branch,
+                branch => this.#row(branch, current),
+              )}
             </tbody>
           </table>
         </div>

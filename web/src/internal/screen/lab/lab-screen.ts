@@ -4,7 +4,7 @@ import { Part } from '../part.js';
 import type { Changing } from '../../changing.js';
 import type { Branch } from '../../lab/branch.js';
 import type { LabSession } from '../../lab/session.js';
-import { holdFocus, type Refuge } from '../focus.js';
+import type { Refuge } from '../focus.js';
 
 const REFUGE: Refuge = {
   near: control => control.closest('section')?.querySelector<HTMLElement>('h2:not(.visually-hidden)'),
@@ -15,6 +15,7 @@ export abstract class LabScreen extends Part {
   static override properties = { lab: { attribute: false } };
   declare lab: LabSession;
 
+  protected override readonly refuge = REFUGE;
   #watched: Branch | undefined;
   #unwatch = () => {};
 
@@ -32,12 +33,6 @@ export abstract class LabScreen extends Part {
     this.#unwatch();
     this.#watched = this.lab.current;
     this.#unwatch = this.#watched?.watch(() => this.requestUpdate()) ?? (() => {});
-  }
-
-  override update(changed: Map<PropertyKey, unknown>): void {
-    const giveBack = holdFocus(this, REFUGE);
-    super.update(changed);
-    giveBack?.();
   }
 
   override disconnectedCallback(): void {

@@ -1,7 +1,6 @@
 /** The last requests: a table with the time in each stage, the same in words, and every event in words. */
 
 import { html, nothing, type TemplateResult } from 'lit';
-import { repeat } from 'lit/directives/repeat.js';
 import { apiName } from '../../apis.js';
 import { eventWords, whyWords } from '../../event-words.js';
 import { clockStep, duration, number, size } from '../../format.js';
@@ -11,6 +10,8 @@ import { partitionsOf, type PartitionView } from '../../quorum.js';
 import type { TraceEvent } from '../../../public/types.js';
 import { Inquiry } from '../cluster/inquiry.js';
 import { causeList } from '../cluster/why-panel.js';
+import type { Refuge } from '../focus.js';
+import { rolling } from '../rolling.js';
 import { Screen } from '../screen.js';
 import { topicOf, waitingOf } from './waiting.js';
 
@@ -25,7 +26,10 @@ const TIMED: readonly Stage[] = STAGES.filter(stage => stage !== 'acceptor' && s
 /** A row goes with its request as later ones push it down, and so does the focus of its button. */
 const keyOf = ({ broker, id }: Request) => `${broker}/${id}`;
 
+const REFUGE: Refuge = { near: () => undefined, otherwise: '#requests-title', preventScroll: true };
+
 export class RequestList extends Screen {
+  protected override readonly refuge = REFUGE;
   /** A table of eight columns is no help on a phone. */
   #view: View = globalThis.matchMedia?.('(max-width: 40rem)').matches ? 'words' : 'table';
   /** The request that is asked about, as it was seen last. */
@@ -93,7 +97,7 @@ export class RequestList extends Screen {
           </tr>
         </thead>
         <tbody>
-          ${repeat(requests, keyOf, request => this.#row(request))}
+          ${rolling(requests, keyOf, request => this.#row(request))}
         </tbody>
       </table>
     </div>`;
@@ -116,7 +120,7 @@ export class RequestList extends Screen {
 
   #words(requests: Request[]) {
     return html`<ol class="words scroll" tabindex="0" aria-labelledby="requests-title">
-      ${repeat(requests, keyOf, request => html`<li>${this.#whose('', request.broker, text('list.colon'))}${requestWords(request)} ${this.#whyButton(request)}</li>`)}
+      ${rolling(requests, keyOf, request => html`<li>${this.#whose('', request.broker, text('list.colon'))}${requestWords(request)} ${this.#whyButton(request)}</li>`)}
     </ol>`;
   }
 

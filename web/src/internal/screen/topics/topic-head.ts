@@ -1,6 +1,7 @@
 /** The selected topic: how far each partition is, on which brokers it lies, and ways to change that. */
 
 import { html, nothing } from 'lit';
+import { keyed } from 'lit/directives/keyed.js';
 import { addPartitions, moveReplicas } from '../../administration.js';
 import { failureOf, type Failure } from '../../failure.js';
 import { number, size } from '../../format.js';
@@ -8,11 +9,19 @@ import { isKnown } from '../../known.js';
 import { text } from '../../locale.js';
 import type { Partition, Topic } from '../../../public/types.js';
 import { confirm } from '../dialog.js';
+import type { Refuge } from '../focus.js';
 import { failureWords } from '../fragments.js';
 import { guardComposition, Screen } from '../screen.js';
 import { addressOf } from '../screens.js';
 
+const REFUGE: Refuge = {
+  near: control => control.closest('section')?.querySelector<HTMLElement>('h3'),
+  otherwise: '#screen-title',
+  preventScroll: true,
+};
+
 export class TopicHead extends Screen {
+  protected override readonly refuge = REFUGE;
   /** With the id of its topic: another may be selected by the time it comes. */
   #failed: { id: string; failure: Failure } | undefined;
   /** The id of the one that is being deleted, which on full storage takes many seconds. */
@@ -51,12 +60,13 @@ export class TopicHead extends Screen {
           </table>
         </div>
         ${failure ? html`<p class="failure" role="alert"><span aria-hidden="true">!</span> ${failureWords(failure)}</p>` : nothing}
-        ${this.session.canWrite ? this.#changes(topic) : nothing}
+        ${this.session.canWrite ? keyed(topic.id, this.#changes(topic)) : nothing}
         ${this.#deleting === topic.id ? html`<label>${text('topic.deleting')} <progress></progress></label>` : nothing}
       </section>
     `;
   }
 
+  /** Made anew for each topic: when one goes, the next is selected, and nothing that was begun here was meant for that. */
   #changes(topic: Topic) {
     const { length } = topic.partitions;
     return html`<div class="changes">

@@ -6,14 +6,23 @@ import { number, size } from '../../format.js';
 import { isKnown } from '../../known.js';
 import { text } from '../../locale.js';
 import { standstillOf } from '../../quorum.js';
+import type { Refuge } from '../focus.js';
 import { shownText } from '../fragments.js';
+import { rolling } from '../rolling.js';
 import { Screen } from '../screen.js';
 import { addressOf } from '../screens.js';
 import { CONFIGS, TopicFacts } from './topic-facts.js';
 
 const GROUPS_SHOWN = 3;
 
+const REFUGE: Refuge = {
+  near: control => control.closest<HTMLElement>('.scroll'),
+  otherwise: '#screen-title',
+  preventScroll: true,
+};
+
 export class TopicList extends Screen {
+  protected override readonly refuge = REFUGE;
   readonly #facts = new TopicFacts(() => this.requestUpdate());
   /** Of which topics, at which moment, the facts were asked for. */
   #askedFor = '';
@@ -67,7 +76,11 @@ export class TopicList extends Screen {
           </tr>
         </thead>
         <tbody>
-          ${topics.map(topic => this.#row(topic))}
+          ${rolling(
+            topics,
+            ({ id }) => id,
+            topic => this.#row(topic),
+          )}
         </tbody>
       </table>
     </div>
