@@ -38,7 +38,10 @@ test('without a controller the list follows the brokers that go, and says what d
 
 test('without any broker the list says that it is old, and is new when they are back', async () => {
   await tab.look(`await ottla.cluster.killBroker(3)`);
-  await tab.has('.topics .banner', 'No broker runs');
+  await tab.has('.cluster-state', 'No broker runs');
+  const banners = `return [...root.querySelectorAll('.banner')].map(({ id }) => id)`;
+  expect(await tab.look(banners)).toEqual(['unserved']);
+  await tab.has('.topics [role=status]', 'when they last answered');
   await tab.show('storage');
   await tab.has('#storage-state', 'No broker runs');
   await tab.show('topics');
@@ -46,11 +49,14 @@ test('without any broker the list says that it is old, and is new when they are 
   await tab.has('#unserved', 'gives up after 30 seconds');
   expect(await violations(tab)).toEqual([]);
   await tab.screenshot('no-broker');
+  await tab.look(`globalThis.asked = ottla.cluster.topics()`);
   await tab.click('#unserved a');
   for (const id of [1, 2, 3]) await tab.click(`#member-${id} .primary`);
+  // As the banner has said.
+  expect(await tab.look(`return (await asked).map(({ name }) => name)`)).toContain('lone');
   await tab.show('topics');
   await offsets('3');
-  await tab.until('no word of it', `return !root.querySelector('.topics .banner, #unserved')`);
+  await tab.until('no word of it', `return !root.querySelector('.topics [role=status] p, #unserved')`);
   await tab.has('.cluster-state', 'Cluster running');
   expect(tab.errors).toEqual([]);
 });

@@ -5,7 +5,7 @@ export const topicsEn = {
   'topics.empty': 'No topics yet. Create the first one.',
   'topics.no-controller':
     'There is no active controller. Leaders and in-sync replicas stay as the last one left them, though their brokers may be down.',
-  'topics.no-broker': 'No broker runs. This is what they said last.',
+  'topics.no-broker': 'This is what the brokers said when they last answered.',
   'create.title': 'New topic',
   'create.name': 'Name',
   'create.partitions': 'Partitions',

@@ -7,7 +7,7 @@ export const topicsZhHans: Record<keyof typeof topicsEn, Message> = {
   'topics.empty': '还没有主题。创建第一个吧。',
   'topics.no-controller':
     '当前没有活动控制器。领导者和同步副本仍是上一任控制器留下的样子，即使它们所在的 Broker 已经停机。',
-  'topics.no-broker': '没有 Broker 在运行。以下是它们最后一次给出的信息。',
+  'topics.no-broker': '以下是 Broker 最后一次应答时给出的信息。',
   'create.title': '新建主题',
   'create.name': '名称',
   'create.partitions': '分区数',

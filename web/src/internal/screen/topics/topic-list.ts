@@ -5,7 +5,7 @@ import type { BrokerStanding, Topic } from '../../../public/types.js';
 import { number, size } from '../../format.js';
 import { isKnown } from '../../known.js';
 import { text } from '../../locale.js';
-import { standstillOf } from '../../quorum.js';
+import { isUnserved, standstillOf } from '../../quorum.js';
 import type { Refuge } from '../focus.js';
 import { shownText } from '../fragments.js';
 import { rolling } from '../rolling.js';
@@ -121,7 +121,7 @@ export class TopicList extends Screen {
 
 /** Brokers go on naming leaders that have died, as Kafka's do: only a controller chooses others. */
 function standstill(standings: readonly BrokerStanding[]) {
-  const why = standstillOf(standings);
-  if (!why) return nothing;
-  return html`<p class="banner">${text(why === 'down' ? 'topics.no-broker' : 'topics.no-controller')}</p>`;
+  // The banner under the screen's title says the rest.
+  if (isUnserved(standings)) return html`<p class="quiet-words">${text('topics.no-broker')}</p>`;
+  return standstillOf(standings) ? html`<p class="banner">${text('topics.no-controller')}</p>` : nothing;
 }
