@@ -129,7 +129,7 @@ describe.each(BROWSERS)('in %s', (_, start) => {
     }
   });
 
-  test('a journal that is too large for a link is saved, and opens again', async () => {
+  test('a journal that is too large for a link is saved, opens again, and is there after a reload', async () => {
     const lines = Array.from({ length: 700 }, (_, at) => `at 1s produce orders k ${String(at).padEnd(100, 'v')}`);
     await openSeed('1');
     await tab.click('#writing summary');
@@ -149,6 +149,8 @@ describe.each(BROWSERS)('in %s', (_, start) => {
     await tab.has('#script-cut');
     await goTo('0.5', '0.500000 s');
     expect([await end(), await tab.look('return location.hash')]).toEqual([there, '#lab']);
+    await tab.driver.reload();
+    await tab.has('.lab-state', 'Seed 43');
   });
 
   test('every button breaks something that the engine knows', async () => {

@@ -343,6 +343,15 @@ test('a link that is long is warned of', async () => {
   await tab.has('.notice', 'larger than 64 KiB');
 });
 
+test('a world that will not be there after a reload says so', async () => {
+  await openLab();
+  await tab.look(`
+    Storage.prototype.setItem = () => { throw new DOMException('full', 'QuotaExceededError'); };
+    await root.querySelector('ottla-open-form').lab.openText('ottla 1\\nseed 7\\n' + '#'.repeat(70_000));`);
+  await tab.has('#slider');
+  expect(await tab.text('.about')).toContain('gone after a reload');
+});
+
 test('a fork goes its own way beside the original, and the two are compared', async () => {
   await openSeed('42');
   await tab.fill('[name=goto]', '5');

@@ -1,6 +1,6 @@
-import { expect, test } from 'vitest';
+import { afterEach, describe, expect, test, vi } from 'vitest';
 import { BRANCHES_MAX, LabSession } from '../../src/internal/lab/session.js';
-import { readLink, writeLink } from '../../src/internal/link.js';
+import { LINK_BYTES_MAX, readLink, writeLink } from '../../src/internal/link.js';
 import { FakeLabDoor } from '../fake-lab.js';
 
 const SECOND = 1_000_000;
@@ -204,4 +204,59 @@ test('who comes back to the address of what is open stays with it', async () => 
   await lab.openAddress('#s=1.AAAA');
   await lab.openAddress(address);
   expect(lab.failure).toBeUndefined();
+});
+
+describe('a text that no link holds', () => {
+  const LARGE = TEXT + '#'.repeat(LINK_BYTES_MAX);
+
+  function storage(room = Infinity): void {
+    const kept = new Map<string, string>();
+    vi.stubGlobal('sessionStorage', {
+      getItem: (key: string) => kept.get(key) ?? null,
+      removeItem: (key: string) => kept.delete(key),
+      setItem(key: string, value: string) {
+        if (value.length > room) throw new DOMException('full', 'QuotaExceededError');
+        kept.set(key, value);
+      },
+    });
+  }
+
+  async function reloaded(): Promise<LabSession> {
+    const { lab } = session();
+    await lab.openAddress('#lab');
+    return lab;
+  }
+
+  afterEach(() => vi.unstubAllGlobals());
+
+  test('is there after a reload, until another is opened', async () => {
+    storage();
+    await session().lab.openText(LARGE);
+    const lab = await reloaded();
+    expect([lab.text === LARGE, lab.address, lab.isLostOnReload]).toEqual([true, '#lab', false]);
+    const { current } = lab;
+    await lab.openAddress('#lab');
+    expect(lab.current).toBe(current);
+    await lab.openSeed('1');
+    expect((await reloaded()).current).toBeUndefined();
+  });
+
+  test('is said to be lost where the browser has no room, and no older one comes in its place', async () => {
+    storage(LARGE.length);
+    const { lab } = session();
+    await lab.openText(LARGE);
+    await lab.openText(`${LARGE}#`);
+    expect(lab.isLostOnReload).toBe(true);
+    expect((await reloaded()).current).toBeUndefined();
+    await lab.openSeed('1');
+    expect(lab.isLostOnReload).toBe(false);
+  });
+
+  test('opens without any storage, too', async () => {
+    vi.stubGlobal('sessionStorage', undefined);
+    const lab = await reloaded();
+    expect(lab.failure).toBeUndefined();
+    await lab.openText(LARGE);
+    expect([lab.current?.state.seed, lab.isLostOnReload]).toEqual(['7', true]);
+  });
 });

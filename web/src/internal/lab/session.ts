@@ -11,10 +11,13 @@ import type { LabDoor } from '../lab.js';
 import { FILE_BYTES_MAX, LINK_BYTES_MAX, readLink, textOf, writeLink, LinkError } from '../link.js';
 import { Notices } from '../notices.js';
 import { Branch } from './branch.js';
+import { keepUnlinked, unlinkedText } from './unlinked.js';
 
 /** Worlds in memory at once. */
 export const BRANCHES_MAX = 6;
 export const SEED = /^[0-9]{1,20}$/;
+/** The Lab's own address, where what is too large for a link is found. */
+const OWN_ADDRESS = '#lab';
 
 /** What would take the place of somebody's work. */
 export interface Waiting {
@@ -34,7 +37,9 @@ export class LabSession extends Changing {
   /** What was opened. */
   text: string | undefined;
   /** The hash that leads back here. */
-  address = '#lab';
+  address = OWN_ADDRESS;
+  /** Neither the address nor the tab holds the text. */
+  isLostOnReload = false;
   isOpening = false;
   failure: Failure | undefined;
   /** For an answer: `discard` or `keep`. */
@@ -55,7 +60,8 @@ export class LabSession extends Changing {
   /** What an address's hash says; the Lab's own last address opens nothing, and calls off what is opening. */
   async openAddress(hash: string): Promise<void> {
     const isOpen = hash === this.address;
-    await this.#open(async () => ({ text: isOpen ? undefined : await readLink(hash), address: hash }));
+    const kept = hash === OWN_ADDRESS && this.text === undefined ? unlinkedText() : undefined;
+    await this.#open(async () => ({ text: isOpen ? kept : await readLink(hash), address: hash }));
   }
 
   async openFile(file: Blob): Promise<void> {
@@ -181,8 +187,7 @@ export class LabSession extends Changing {
       if (written === undefined || turn !== this.#turn) return;
       // As editors on Windows save it.
       const text = written.replace(/^\ufeff/, '').replaceAll('\r\n', '\n');
-      // What is too large for a link is found at the Lab's own address.
-      const link = address ?? (new Blob([text]).size > LINK_BYTES_MAX ? '#lab' : await writeLink(text));
+      const link = address ?? (new Blob([text]).size > LINK_BYTES_MAX ? OWN_ADDRESS : await writeLink(text));
       const branch = await Branch.of(await this.door.open(text), { number: 0 });
       if (turn !== this.#turn) return void branch.close();
       // Only here: what cannot be opened is worth no question, and commands can be given while a world opens.
@@ -205,6 +210,7 @@ export class LabSession extends Changing {
     const before = this.branches;
     this.text = text;
     this.address = address;
+    this.isLostOnReload = !keepUnlinked(address === OWN_ADDRESS ? text : undefined);
     this.branches = [branch];
     this.current = branch;
     this.#forks = 0;

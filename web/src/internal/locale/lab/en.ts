@@ -45,6 +45,8 @@ export const labEn = {
     one: '{count} branch is open: close one first.',
     other: '{count} branches are open: close one first.',
   },
+  'about.unkept':
+    'This world is too large for a link, and the browser does not keep it: it is gone after a reload. “{save}” keeps it as a file.',
   'about.other-build':
     'This journal was written by build {wrote}; this engine is build {build}. It plays all the same, and at its end shows whether it came out as written.',
   'about.other-build.unnamed':

@@ -41,6 +41,8 @@ export const labZhHans: Record<keyof typeof labEn, Message> = {
   'about.link': '复制链接',
   'about.fork': '从此处分叉',
   'about.fork.full': { other: '已打开 {count} 个分支，请先关闭一个。' },
+  'about.unkept':
+    '这个模拟世界太大，链接放不下，浏览器也没能保存它：重新加载网页后就会丢失。点击“{save}”可以把它存为文件。',
   'about.other-build':
     '这份运行记录由构建版本 {wrote} 写成，当前引擎是 {build}。仍然可以播放，到结尾时会显示结果是否与记录一致。',
   'about.other-build.unnamed':

@@ -34,6 +34,7 @@ export class AboutPanel extends LabScreen {
           </p>
         </header>
         ${isFull ? html`<p class="quiet-words">${text('about.fork.full', { count: BRANCHES_MAX })}</p>` : nothing}
+        ${this.lab.isLostOnReload ? html`<p class="banner" role="note">${text('about.unkept', { save: text('about.save') })}</p>` : nothing}
         ${this.#notes(branch)}
         <dl class="facts">
           ${fact(text('about.build'), html`<code>${shownText(state.build, 60)}</code>`)}
