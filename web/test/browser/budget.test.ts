@@ -6,18 +6,18 @@
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { brotliCompressSync, constants, gzipSync } from 'node:zlib';
+import { gzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
 import budget from '../../budget.json' with { type: 'json' };
+import { brotliWeight } from './drive/brotli.js';
 import { PAGE } from './drive/built.js';
 import { firstLoad } from './drive/first-load.js';
 
 const ASSETS = join(PAGE, 'assets');
-const quality = { params: { [constants.BROTLI_PARAM_QUALITY]: 11 } };
 const WEIGH = {
   raw: (bytes: Buffer) => bytes.length,
   gzip: (bytes: Buffer) => gzipSync(bytes, { level: 9 }).length,
-  brotli: (bytes: Buffer) => brotliCompressSync(bytes, quality).length,
+  brotli: brotliWeight,
 };
 
 /** The bundler puts a hash into each name. */
