@@ -85,7 +85,7 @@ async function standStill(context: BrowserContext, millis: number): Promise<void
 
 async function openTab(context: BrowserContext, downloads: string): Promise<Tab> {
   const page = await context.newPage();
-  const tab = new Tab(driver(page), 'chromium');
+  const tab = new Tab(driver(page, await context.newCDPSession(page)), 'chromium');
   page.on('request', request => tab.requests.push(request.url()));
   page.on('console', message => message.type() === 'error' && tab.errors.push(message.text()));
   page.on('pageerror', error => tab.errors.push(String(error)));
@@ -93,11 +93,11 @@ async function openTab(context: BrowserContext, downloads: string): Promise<Tab>
   return tab;
 }
 
-function driver(page: Page): Driver {
+function driver(page: Page, tools: CDPSession): Driver {
   return {
     goto: url => page.goto(url),
     reload: () => page.reload(),
-    evaluate: <T>(code: string) => page.evaluate<T>(code),
+    evaluate: code => evaluate(tools, code),
     press: key => page.keyboard.press(key),
     type: text => page.keyboard.type(text),
     click: (x, y) => page.mouse.click(x, y),
@@ -108,4 +108,16 @@ function driver(page: Page): Driver {
     upload: (selector, path) => page.locator(selector).setInputFiles(path),
     close: () => page.close(),
   };
+}
+
+/** Past Playwright, whose own way costs three times as much for each look. What comes back is what JSON can hold. */
+async function evaluate<T>(tools: CDPSession, expression: string): Promise<T> {
+  const { result, exceptionDetails: thrown } = await tools.send('Runtime.evaluate', {
+    expression,
+    awaitPromise: true,
+    returnByValue: true,
+    userGesture: true,
+  });
+  if (thrown) throw new Error(thrown.exception?.description ?? JSON.stringify(thrown.exception?.value ?? thrown.text));
+  return result.value as T;
 }
