@@ -12,6 +12,7 @@ import { BROWSERS } from './drive/browsers.js';
 import { PAGE } from './drive/built.js';
 import type { Browser } from './drive/chromium.js';
 import { serve, type StaticServer } from './drive/server.js';
+import { sharedBrowser } from './drive/site.js';
 import type { Tab } from './drive/tab.js';
 import { openAll, WEIGHING, type Tally } from './page/strangers.js';
 
@@ -47,14 +48,9 @@ describe.each(BROWSERS)('in %s', (browserName, start) => {
   let browser: Browser;
   let tab: Tab;
 
-  beforeAll(async () => {
-    server = await serve(PAGE, { inWorker: WEIGHING });
-    browser = await start();
-  });
-  afterAll(async () => {
-    await browser.close();
-    await server.close();
-  });
+  beforeAll(async () => void (server = await serve(PAGE, { inWorker: WEIGHING, isCached: true })));
+  afterAll(() => server.close());
+  sharedBrowser(start, async shared => void (browser = shared));
   beforeEach(async () => {
     tab = await browser.tab();
     await tab.open(`${server.origin}/#lab`);

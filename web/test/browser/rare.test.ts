@@ -9,6 +9,7 @@ import { BROWSERS } from './drive/browsers.js';
 import { PAGE } from './drive/built.js';
 import type { Browser } from './drive/chromium.js';
 import { serve, type StaticServer } from './drive/server.js';
+import { sharedBrowser } from './drive/site.js';
 import type { Tab } from './drive/tab.js';
 import { IN_WORKER, ORDER, type Order, type Told } from './page/orders.js';
 import { PRELUDE } from './page/prelude.js';
@@ -20,14 +21,9 @@ describe.each(BROWSERS)('in %s', (browserName, startBrowser) => {
   let browser: Browser;
   let tab: Tab;
 
-  beforeAll(async () => {
-    server = await serve(PAGE, { inWorker: IN_WORKER, isCached: true });
-    browser = await startBrowser();
-  });
-  afterAll(async () => {
-    await browser.close();
-    await server.close();
-  });
+  beforeAll(async () => void (server = await serve(PAGE, { inWorker: IN_WORKER, isCached: true })));
+  afterAll(() => server.close());
+  sharedBrowser(startBrowser, async shared => void (browser = shared));
   beforeEach(async () => {
     tab = await browser.tab();
     await tab.driver.resize(1280, 900);
@@ -304,9 +300,8 @@ describe.each(BROWSERS)('where a page gets no storage, in %s', (browserName, sta
   let server: StaticServer;
   let browser: Browser;
 
-  beforeAll(async () => (browser = await startBrowser()));
+  sharedBrowser(startBrowser, async shared => void (browser = shared));
   afterEach(() => server.close());
-  afterAll(() => browser.close());
 
   // I5, I8.
   test.each([

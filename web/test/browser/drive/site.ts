@@ -40,17 +40,23 @@ export function oneTab(folder: string, start: Start, use: (tab: Tab, site: Site)
   aroundAll(folder, start, async site => use(await site.browser.tab(), site));
 }
 
-function aroundAll(folder: string, start: Start, use: (site: Site) => Promise<void>): void {
-  let server: StaticServer;
+/** Calls `use` with the browser alone, for tests that need a host of their own making. */
+export function sharedBrowser(start: Start, use: (browser: Browser) => Promise<void>): void {
   let browser: Browser;
   sharing.beforeAll(async ({ running }) => {
-    server = await serve(folder, { isCached: true });
     browser = running.get(start) ?? (await start());
     running.set(start, browser);
-    await use({ origin: server.origin, reports: server.reports, browser });
+    await use(browser);
   });
-  afterAll(async () => {
-    await browser.clear();
-    await server.close();
+  afterAll(() => browser.clear());
+}
+
+function aroundAll(folder: string, start: Start, use: (site: Site) => Promise<void>): void {
+  let server: StaticServer;
+  // Hooks behind the tests run from the last to the first: the host outlasts its tabs.
+  afterAll(() => server.close());
+  sharedBrowser(start, async browser => {
+    server = await serve(folder, { isCached: true });
+    await use({ origin: server.origin, reports: server.reports, browser });
   });
 }
