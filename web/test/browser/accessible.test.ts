@@ -5,6 +5,7 @@ import { SCREENS, type ScreenId } from '../../src/internal/screen/screens.js';
 import { violations } from './drive/axe.js';
 import { FAKE_PAGE } from './drive/built.js';
 import { startChromium, type Browser } from './drive/chromium.js';
+import { LOOKS } from './drive/effort.js';
 import { cutOff, smallTargets, unseenFocus } from './drive/legible.js';
 import { serve, type StaticServer } from './drive/server.js';
 import type { Tab } from './drive/tab.js';
@@ -45,19 +46,7 @@ const MORE: Partial<Record<ScreenId, string[]>> = {
   'request-path': ['words', 'events', 'table'].map(view => `[name="requests-view"][value="${view}"]`),
 };
 
-/** In the first four, each language meets each theme and each width, and so do these. A plain verify takes no more. */
-const LOOKS = [
-  ['en', 'light', 1280],
-  ['en', 'dark', 360],
-  ['zh-Hans', 'light', 360],
-  ['zh-Hans', 'dark', 1280],
-  ['en', 'light', 360],
-  ['en', 'dark', 1280],
-  ['zh-Hans', 'light', 1280],
-  ['zh-Hans', 'dark', 360],
-] as const;
-
-for (const [language, theme, width] of process.env['OTTLA_VERIFY'] === 'plain' ? LOOKS.slice(0, 4) : LOOKS)
+for (const [language, theme, width] of LOOKS)
   test(`axe finds nothing on any screen: ${language}, ${theme}, ${width} px`, async () => {
     await tab.driver.resize(width, 900);
     await tab.choose('#language', language);

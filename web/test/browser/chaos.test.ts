@@ -4,6 +4,7 @@ import { afterEach, describe, expect, test } from 'vitest';
 import { violations } from './drive/axe.js';
 import { BROWSERS } from './drive/browsers.js';
 import { PAGE } from './drive/built.js';
+import { plainOnlyIn } from './drive/effort.js';
 import { eachTab, type Site } from './drive/site.js';
 import type { Tab } from './drive/tab.js';
 
@@ -59,10 +60,10 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
     await tab.driver.press(key);
   }
 
-  for (const [language, width] of [
+  for (const [language, width] of plainOnlyIn('zh-Hans', [
     ['en', 1280],
     ['zh-Hans', 360],
-  ] as const)
+  ]))
     test(`a broker is paused, its links, disk and clock are broken, and all is mended by keyboard: ${language}, ${width} px`, async () => {
       const words = WORDS[language];
       await tab.driver.resize(width, 900);

@@ -4,6 +4,7 @@ import { afterEach, describe, expect, test } from 'vitest';
 import { violations } from './drive/axe.js';
 import { BROWSERS } from './drive/browsers.js';
 import { PAGE } from './drive/built.js';
+import { plainOnlyIn } from './drive/effort.js';
 import { cutOff } from './drive/legible.js';
 import { eachTab } from './drive/site.js';
 import type { Tab } from './drive/tab.js';
@@ -37,10 +38,10 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
 
   const names = () => tab.look<string[]>(`return [...root.querySelectorAll('[data-api]')].map(e => e.dataset.api)`);
 
-  for (const [language, width] of [
+  for (const [language, width] of plainOnlyIn('zh-Hans', [
     ['en', 1280],
     ['zh-Hans', 360],
-  ] as const)
+  ]))
     test(`an API is found with what differs, and who asked: ${language}, ${width} px`, async () => {
       const words = WORDS[language];
       await tab.choose('#language', language);

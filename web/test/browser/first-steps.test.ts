@@ -4,6 +4,7 @@ import { afterEach, describe, expect, test } from 'vitest';
 import { violations } from './drive/axe.js';
 import { BROWSERS } from './drive/browsers.js';
 import { PAGE } from './drive/built.js';
+import { plainOnlyIn } from './drive/effort.js';
 import { eachTab } from './drive/site.js';
 import type { Tab } from './drive/tab.js';
 
@@ -31,10 +32,10 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
       [value, count],
     );
 
-  for (const [language, width] of [
+  for (const [language, width] of plainOnlyIn('en', [
     ['en', 1280],
     ['zh-Hans', 390],
-  ] as const)
+  ]))
     test(`a first record is found on each broker, and outlives its leader: ${language}, ${width} px`, async () => {
       await tab.driver.resize(width, 844);
       await tab.choose('#language', language);

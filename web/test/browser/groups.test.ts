@@ -4,6 +4,7 @@ import { afterEach, describe, expect, test } from 'vitest';
 import { violations } from './drive/axe.js';
 import { BROWSERS } from './drive/browsers.js';
 import { PAGE } from './drive/built.js';
+import { plainOnlyIn } from './drive/effort.js';
 import { cutOff, smallTargets } from './drive/legible.js';
 import { eachTab } from './drive/site.js';
 import type { Tab } from './drive/tab.js';
@@ -23,10 +24,10 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
   });
   afterEach(() => expect(tab.errors).toEqual([]));
 
-  for (const [language, width, theme] of [
+  for (const [language, width, theme] of plainOnlyIn('en', [
     ['en', 1280, 'light'],
     ['zh-Hans', 360, 'dark'],
-  ] as const)
+  ]))
     test(`it is shown, opened, and said to be gone: ${language}, ${width} px`, async () => {
       const topic = `read-${width}`;
       await tab.driver.resize(width, 844);

@@ -4,6 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { violations } from './drive/axe.js';
 import { BROWSERS } from './drive/browsers.js';
 import { PAGE } from './drive/built.js';
+import { plainOnlyIn } from './drive/effort.js';
 import { cutOff, smallTargets } from './drive/legible.js';
 import { oneTab } from './drive/site.js';
 import type { Tab } from './drive/tab.js';
@@ -29,10 +30,12 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
       return batches;`);
   });
 
-  test.each([
-    ['en', 1280, 'light', '5 of 7 entries'],
-    ['zh-Hans', 360, 'dark', '共 7 项'],
-  ])('they are opened by keyboard: %s, %d px', async (language, width, theme, count) => {
+  test.each(
+    plainOnlyIn('en', [
+      ['en', 1280, 'light', '5 of 7 entries'],
+      ['zh-Hans', 360, 'dark', '共 7 项'],
+    ]),
+  )('they are opened by keyboard: %s, %d px', async (language, width, theme, count) => {
     await tab.driver.resize(width, 900);
     await tab.choose('#language', language);
     await tab.choose('#theme', theme);

@@ -4,7 +4,9 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { PAGE } from './drive/built.js';
 import { BROWSERS } from './drive/browsers.js';
 import type { Browser } from './drive/chromium.js';
+import { plainOnlyIn } from './drive/effort.js';
 import { serve, type StaticServer } from './drive/server.js';
+import { sharedBrowser } from './drive/site.js';
 import type { Tab } from './drive/tab.js';
 
 const WORDS = {
@@ -22,20 +24,15 @@ const WORDS = {
   },
 };
 
-describe.each(BROWSERS)('in %s', (_, start) => {
+describe.each(BROWSERS)('in %s', (browserName, start) => {
   let server: StaticServer;
   let browser: Browser;
 
-  beforeAll(async () => {
-    server = await serve(PAGE);
-    browser = await start();
-  });
-  afterAll(async () => {
-    await browser.close();
-    await server.close();
-  });
+  beforeAll(async () => void (server = await serve(PAGE)));
+  afterAll(() => server.close());
+  sharedBrowser(start, async shared => void (browser = shared));
 
-  for (const language of ['en', 'zh-Hans'] as const)
+  for (const language of plainOnlyIn(browserName === 'chromium' ? 'zh-Hans' : 'en', ['en', 'zh-Hans']))
     test(`a topic, a record, its bytes, by keyboard: ${language}`, async () => {
       const tab = await browser.tab();
       const words = WORDS[language];

@@ -4,6 +4,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { violations } from './drive/axe.js';
 import { FAKE_PAGE } from './drive/built.js';
 import { startChromium, type Browser } from './drive/chromium.js';
+import { LOOKS, plainOnlyIn } from './drive/effort.js';
 import { cutOff, smallTargets, unseenFocus } from './drive/legible.js';
 import { serve, type StaticServer } from './drive/server.js';
 import type { Tab } from './drive/tab.js';
@@ -28,7 +29,7 @@ const WORDS = {
 };
 const now = () => tab.look<number>(`return parseFloat(root.querySelector('#now').textContent)`);
 
-for (const language of ['en', 'zh-Hans'] as const)
+for (const language of plainOnlyIn('zh-Hans', ['en', 'zh-Hans']))
   test(`a world by keyboard, on a phone: ${language}`, async () => {
     const words = WORDS[language];
     await tab.driver.resize(360, 780);
@@ -90,20 +91,18 @@ for (const language of ['en', 'zh-Hans'] as const)
   });
 
 describe('as it looks', () => {
-  for (const language of ['en', 'zh-Hans'])
-    for (const theme of ['light', 'dark'])
-      for (const width of [1280, 360])
-        test(`axe finds nothing: ${language}, ${theme}, ${width} px`, async () => {
-          await tab.driver.resize(width, 900);
-          await tab.choose('#language', language);
-          await tab.choose('#theme', theme);
-          await tab.until('the language', 'return document.documentElement.lang === of', language);
-          expect(await violations(tab)).toEqual([]);
-          await tab.look(`root.querySelector('#codes').open = true; root.querySelector('#writing').open = true;`);
-          expect(await violations(tab)).toEqual([]);
-          await tab.look(`root.querySelector('#codes').open = false; root.querySelector('#writing').open = false;`);
-          await tab.screenshot(`lab-${language}-${theme}-${width}`);
-        });
+  for (const [language, theme, width] of LOOKS)
+    test(`axe finds nothing: ${language}, ${theme}, ${width} px`, async () => {
+      await tab.driver.resize(width, 900);
+      await tab.choose('#language', language);
+      await tab.choose('#theme', theme);
+      await tab.until('the language', 'return document.documentElement.lang === of', language);
+      expect(await violations(tab)).toEqual([]);
+      await tab.look(`root.querySelector('#codes').open = true; root.querySelector('#writing').open = true;`);
+      expect(await violations(tab)).toEqual([]);
+      await tab.look(`root.querySelector('#codes').open = false; root.querySelector('#writing').open = false;`);
+      await tab.screenshot(`lab-${language}-${theme}-${width}`);
+    });
 
   for (const language of ['en', 'zh-Hans'])
     test(`nothing is cut off at 320 px: ${language}`, async () => {

@@ -5,6 +5,7 @@ import { writeLink } from '../../src/internal/link.js';
 import { violations } from './drive/axe.js';
 import { PAGE } from './drive/built.js';
 import { startChromium } from './drive/chromium.js';
+import { plainOnlyIn } from './drive/effort.js';
 import { cutOff } from './drive/legible.js';
 import { eachTab } from './drive/site.js';
 import type { Tab } from './drive/tab.js';
@@ -61,18 +62,22 @@ test.each([
   expect(tab.errors).toEqual([]);
 });
 
-test('the question can be read on a phone, in both languages and themes', async () => {
+test('the question can be read on a phone, light and dark', async () => {
   await tab.driver.resize(360, 780);
   await typeSeed();
   await isAt('#discard-title');
   // Though no lesson has brought its styles.
   expect(await tab.look(`return getComputedStyle(root.querySelector('#discard-no')).borderTopStyle`)).toBe('solid');
-  for (const language of ['en', 'zh-Hans'])
-    for (const theme of ['light', 'dark']) {
-      await tab.choose('#language', language);
-      await tab.choose('#theme', theme);
-      expect(await violations(tab)).toEqual([]);
-      expect(await cutOff(tab, 'pre, .happened, svg, table')).toEqual([]);
-      await tab.screenshot(`lab-discard-phone-${language}-${theme}`, false);
-    }
+  for (const [language, theme] of plainOnlyIn('zh-Hans', [
+    ['en', 'light'],
+    ['en', 'dark'],
+    ['zh-Hans', 'light'],
+    ['zh-Hans', 'dark'],
+  ])) {
+    await tab.choose('#language', language);
+    await tab.choose('#theme', theme);
+    expect(await violations(tab)).toEqual([]);
+    expect(await cutOff(tab, 'pre, .happened, svg, table')).toEqual([]);
+    await tab.screenshot(`lab-discard-phone-${language}-${theme}`, false);
+  }
 });

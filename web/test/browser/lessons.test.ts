@@ -11,6 +11,7 @@ import { writeLink } from '../../src/internal/link.js';
 import { violations } from './drive/axe.js';
 import { PAGE } from './drive/built.js';
 import { startChromium } from './drive/chromium.js';
+import { plainOnlyIn } from './drive/effort.js';
 import { cutOff, smallTargets, unseenFocus } from './drive/legible.js';
 import { eachTab, type Site } from './drive/site.js';
 import type { Tab } from './drive/tab.js';
@@ -205,7 +206,7 @@ test.each([
 });
 
 describe('as it looks', () => {
-  for (const language of LANGUAGES)
+  for (const language of plainOnlyIn('zh-Hans', LANGUAGES))
     test(`on a phone, light and dark: ${language}`, async () => {
       await tab.driver.resize(360, 780);
       await open(5, language);

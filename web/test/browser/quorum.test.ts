@@ -4,6 +4,7 @@ import { afterEach, describe, expect, test } from 'vitest';
 import { violations } from './drive/axe.js';
 import { BROWSERS } from './drive/browsers.js';
 import { PAGE } from './drive/built.js';
+import { plainOnlyIn } from './drive/effort.js';
 import { eachTab, type Site } from './drive/site.js';
 import type { Tab } from './drive/tab.js';
 
@@ -32,10 +33,10 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
     await tab.show('cluster');
   }
 
-  for (const [language, width, words] of [
+  for (const [language, width, words] of plainOnlyIn('en', [
     ['en', 1280, { led: 'leads', elected: 'leads the quorum', running: 'Cluster running' }],
     ['zh-Hans', 360, { led: '是领导者', elected: '成为仲裁的领导者', running: '集群运行中' }],
-  ] as const)
+  ]))
     test(`the controller is killed and started again by the keyboard: ${language}, ${width} px`, async () => {
       await tab.choose('#language', language);
       await tab.driver.resize(width, 900);

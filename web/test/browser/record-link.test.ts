@@ -4,6 +4,7 @@ import { afterEach, describe, expect, test } from 'vitest';
 import { violations } from './drive/axe.js';
 import { BROWSERS } from './drive/browsers.js';
 import { PAGE } from './drive/built.js';
+import { plainOnlyIn } from './drive/effort.js';
 import { cutOff, smallTargets } from './drive/legible.js';
 import { eachTab, type Site } from './drive/site.js';
 import type { Tab } from './drive/tab.js';
@@ -47,10 +48,10 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
       [place, value],
     );
 
-  for (const [language, width, theme] of [
+  for (const [language, width, theme] of plainOnlyIn('zh-Hans', [
     ['en', 1280, 'light'],
     ['zh-Hans', 360, 'dark'],
-  ] as const)
+  ]))
     test(`each cell leads to its record: ${language}, ${width} px`, async () => {
       await tab.driver.resize(width, 844);
       await tab.choose('#language', language);

@@ -7,14 +7,12 @@
 import { describe, expect, test } from 'vitest';
 import { BROWSERS } from './drive/browsers.js';
 import { PAGE } from './drive/built.js';
+import { IS_FULL } from './drive/effort.js';
 import { eachTab } from './drive/site.js';
 import type { Tab } from './drive/tab.js';
 import { installFaults } from './page/faults.js';
 import { PRELUDE } from './page/prelude.js';
 import { sweep, type Sweep, type Swept } from './page/sweep.js';
-
-/** `cargo verify --full` refuses every call; otherwise every so many, not the same ones in both browsers. */
-const IS_FULL = process.env['OTTLA_VERIFY'] === 'full';
 
 describe.each(BROWSERS)('in %s', (browserName, startBrowser) => {
   let tab: Tab;
@@ -25,6 +23,7 @@ describe.each(BROWSERS)('in %s', (browserName, startBrowser) => {
   });
 
   // W01, W02, I1, I2, I4, S3, R1.
+  // `cargo verify --full` refuses every call; otherwise every so many, not the same ones in both browsers.
   test.each([
     { title: 'W01: the quota is reached at each write in turn', kind: 'quota', slice: 16 },
     { title: 'I2: each request in turn aborts its transaction', kind: 'abort', slice: 40 },

@@ -4,6 +4,7 @@ import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { BROWSERS } from './drive/browsers.js';
 import { PAGE } from './drive/built.js';
+import { plainOnlyIn } from './drive/effort.js';
 import { serve, type StaticServer } from './drive/server.js';
 
 /** For each step what is bold in it. */
@@ -19,13 +20,15 @@ function bold(readme: string): string[][] {
 describe.each(BROWSERS)('in %s', (_, start) => {
   let server: StaticServer;
 
-  beforeAll(async () => void (server = await serve(PAGE)));
+  beforeAll(async () => void (server = await serve(PAGE, { isCached: true })));
   afterAll(() => server.close());
 
-  test.each([
-    ['README.md', 'en'],
-    ['README.zh-CN.md', 'zh-Hans'],
-  ])('%s', async (readme, language) => {
+  test.each(
+    plainOnlyIn('en', [
+      ['README.md', 'en'],
+      ['README.zh-CN.md', 'zh-Hans'],
+    ]),
+  )('%s', async (readme, language) => {
     const [
       [make, create],
       [cluster, write],

@@ -4,6 +4,7 @@ import { afterEach, describe, expect, test } from 'vitest';
 import { violations } from './drive/axe.js';
 import { BROWSERS } from './drive/browsers.js';
 import { PAGE } from './drive/built.js';
+import { plainOnlyIn } from './drive/effort.js';
 import { cutOff } from './drive/legible.js';
 import { eachTab } from './drive/site.js';
 import type { Tab } from './drive/tab.js';
@@ -23,10 +24,10 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
   });
   afterEach(() => expect(tab.errors).toEqual([]));
 
-  for (const [language, width, words] of [
+  for (const [language, width, words] of plainOnlyIn('zh-Hans', [
     ['en', 1280, { topic: 'payments', ready: 'ready', open: 'in a transaction', fenced: 'zombie', not: 'not seen' }],
     ['zh-Hans', 360, { topic: 'refunds', ready: '就绪', open: '事务进行中', fenced: '僵尸', not: '看不到' }],
-  ] as const)
+  ]))
     test(`one commits, one aborts, and a zombie is fenced: ${language}, ${width} px`, async () => {
       await tab.look('await (await ottla.ready).createTopic({ name: of, partitions: 1 })', words.topic);
       await tab.choose('#language', language);

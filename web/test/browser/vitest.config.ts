@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
+import { IS_PLAIN } from './drive/effort.js';
 
 const HERE = new URL('.', import.meta.url);
 const ENDING = '.test.ts';
@@ -16,9 +17,9 @@ const SMOKE = ['code', 'durability', 'journey', 'kafkajs', 'offline', 'rare', 'r
 /** The others name Chromium, or need no browser. */
 const isForEach = (name: string) => readFileSync(new URL(name + ENDING, HERE), 'utf8').includes('.each(BROWSERS)');
 
-function chosen({ OTTLA_BROWSER: browser, OTTLA_VERIFY: effort }: NodeJS.ProcessEnv): string[] {
+function chosen(browser: string | undefined): string[] {
   if (browser === 'chromium') return ALL.filter(name => !WITH_FIREFOX.includes(name));
-  if (browser === 'firefox') return [...WITH_FIREFOX, ...(effort === 'plain' ? SMOKE : ALL.filter(isForEach))];
+  if (browser === 'firefox') return [...WITH_FIREFOX, ...(IS_PLAIN ? SMOKE : ALL.filter(isForEach))];
   return ALL;
 }
 
@@ -26,7 +27,7 @@ function chosen({ OTTLA_BROWSER: browser, OTTLA_VERIFY: effort }: NodeJS.Process
 export default defineConfig({
   root: fileURLToPath(new URL('../..', HERE)),
   test: {
-    include: chosen(process.env).map(name => `test/browser/${name}${ENDING}`),
+    include: chosen(process.env['OTTLA_BROWSER']).map(name => `test/browser/${name}${ENDING}`),
     globalSetup: ['test/browser/drive/built.ts'],
     environment: 'node',
     maxWorkers: 2,

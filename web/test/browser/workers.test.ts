@@ -8,12 +8,12 @@ import { violations } from './drive/axe.js';
 import { BROWSERS } from './drive/browsers.js';
 import { PAGE } from './drive/built.js';
 import type { Chromium } from './drive/chromium.js';
+import { IS_FULL } from './drive/effort.js';
 import { eachTab, type Site } from './drive/site.js';
 import type { Tab } from './drive/tab.js';
 import { startLoad } from './page/load.js';
 import { PRELUDE } from './page/prelude.js';
 
-const IS_FULL = process.env['OTTLA_VERIFY'] === 'full';
 const LOAD = `${PRELUDE}
   const startLoad = ${startLoad};
   /** The tests share one browser, and so what it keeps. */
