@@ -16,7 +16,7 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
   let bare: StaticServer;
 
   beforeAll(async () => {
-    bare = await serve(PAGE, { isBare: true });
+    bare = await serve(PAGE, { isBare: true, isCached: true });
   });
   afterAll(() => bare.close());
   eachTab(PAGE, startBrowser, async (opened, { origin }) => {

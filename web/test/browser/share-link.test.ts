@@ -11,7 +11,7 @@ let server: StaticServer;
 let browsers: Record<'chromium' | 'firefox', Browser>;
 
 beforeAll(async () => {
-  server = await serve(PAGE);
+  server = await serve(PAGE, { isCached: true });
   const [chromium, firefox] = await Promise.all([startChromium(), startFirefox()]);
   browsers = { chromium, firefox };
 });

@@ -5,6 +5,7 @@ import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { basename, extname, join, normalize, sep } from 'node:path';
 import { text } from 'node:stream/consumers';
+import { IS_PLAIN } from './effort.js';
 
 /**
  * What any careful host of the page sends, by the beginning of a file's name, the more particular last. The playground's
@@ -58,6 +59,8 @@ export async function serve(
   { inWorker = '', isBare = false, silentOn, isCached = false }: Hosting = {},
 ): Promise<StaticServer> {
   const reports: string[] = [];
+  // A service worker keeps what was built, and no other file. Where the host stays, it would copy 9 MB for nobody.
+  const keepsNothing = inWorker !== '' || (isCached && IS_PLAIN);
   const server = createServer(async (request, response) => {
     if (request.url === REPORTS) {
       reports.push(await text(request));
@@ -72,8 +75,7 @@ export async function serve(
       ...(isBare ? {} : headersOf(file)),
       'cache-control': isCached && path.startsWith(`${sep}assets${sep}`) ? 'max-age=31536000, immutable' : 'no-store',
     });
-    // A service worker keeps what was built, and no other file: here it keeps nothing.
-    if (inWorker && basename(file) === 'offline.js') response.end();
+    if (keepsNothing && basename(file) === 'offline.js') response.end();
     else if (inWorker && /^worker-.*\.js$/.test(basename(file)))
       response.end(`${inWorker};\n${readFileSync(file, 'utf8')}`);
     // In one piece: a stream goes to another thread and back for every 64 KiB.

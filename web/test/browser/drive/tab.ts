@@ -9,6 +9,7 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { ScreenId } from '../../../src/internal/screen/screens.js';
+import { IS_PLAIN } from './effort.js';
 
 export const SCREENSHOTS = fileURLToPath(new URL('../screenshots/', import.meta.url));
 /** Only what never comes is waited for so long: two browsers and a compiler may share two cores. */
@@ -199,10 +200,10 @@ export class Tab {
     );
   }
 
-  async screenshot(name: string, isWholePage = true): Promise<string> {
+  /** For people to look at: no test does, so a plain verify takes none. */
+  async screenshot(name: string, isWholePage = true): Promise<void> {
+    if (IS_PLAIN) return;
     mkdirSync(SCREENSHOTS, { recursive: true });
-    const path = join(SCREENSHOTS, `${this.browser}-${name}.png`);
-    await this.driver.screenshot(path, isWholePage);
-    return path;
+    await this.driver.screenshot(join(SCREENSHOTS, `${this.browser}-${name}.png`), isWholePage);
   }
 }
