@@ -24,6 +24,11 @@ public class Count {
 
     public static void main(String[] arguments) throws Exception {
         bootstrap = arguments[0];
+        // The threads of Streams would outlive a failure, and the test would wait for ever.
+        Thread.currentThread().setUncaughtExceptionHandler((thread, why) -> {
+            why.printStackTrace();
+            Runtime.getRuntime().halt(1);
+        });
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", bootstrap))) {
             Map<String, String> configs = Map.of("min.insync.replicas", "2");
             admin.createTopics(List.of(
