@@ -22,7 +22,7 @@ export const codesEn = {
   'invariant.R11':
     'acks=0 and 1 promise no replication; an error or a time-out means "unknown", a definite error means "not appended and never will be".',
   'invariant.R12':
-    "A log's start moves only as far as DeleteRecords has asked, retention by time or size allows, or another replica's has for one of these reasons.",
+    'A log’s start moves only as far as DeleteRecords has asked, retention by time or size allows, or another replica’s has for one of these reasons.',
   'invariant.T1':
     'Per producer id, epoch and partition the appended sequences have no gap and no repetition, across leaders, restarts, snapshots and compaction; a duplicate is answered with the first offset, and not before the first is committed as asked.',
   'invariant.T2':
