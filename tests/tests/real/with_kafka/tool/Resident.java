@@ -1,6 +1,7 @@
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.PrintStream;
 import java.lang.reflect.InvocationTargetException;
 import java.nio.charset.StandardCharsets;
@@ -16,19 +17,25 @@ import org.apache.kafka.common.utils.internals.Exit;
  */
 public class Resident {
     /** Leaves a tool where it would have ended its JVM. */
-    static class Exited extends Error {
-        final int code;
+    static class Exited extends Error {}
 
-        Exited(int code) {
-            this.code = code;
-        }
+    /** Of the tool that runs, once it has said one. */
+    static volatile Integer code;
+
+    /** A tool may catch even an error, complain of it and exit again: in a JVM of its own it would not have come to that. */
+    static void exit(int said, String message) {
+        if (code == null) code = said;
+        var nowhere = new PrintStream(OutputStream.nullOutputStream());
+        System.setOut(nowhere);
+        System.setErr(nowhere);
+        throw new Exited();
     }
 
     public static void main(String[] arguments) throws Exception {
         var asked = new Scanner(System.in, StandardCharsets.UTF_8);
         var answers = new DataOutputStream(System.out);
         System.setIn(InputStream.nullInputStream());
-        Exit.setExitProcedure((code, message) -> { throw new Exited(code); });
+        Exit.setExitProcedure(Resident::exit);
         while (asked.hasNextLine()) {
             var words = asked.nextLine().split("\0", -1);
             var out = new ByteArrayOutputStream();
@@ -47,13 +54,13 @@ public class Resident {
     }
 
     static int run(String tool, String[] arguments) throws ReflectiveOperationException {
+        code = null;
         try {
             Class.forName(tool).getMethod("main", String[].class).invoke(null, (Object) arguments);
-            return 0;
         } catch (InvocationTargetException thrown) {
-            if (thrown.getCause() instanceof Exited exited) return exited.code;
             thrown.getCause().printStackTrace();
-            return 1;
+            if (code == null) code = 1;
         }
+        return code == null ? 0 : code;
     }
 }
