@@ -32,7 +32,7 @@ pub fn kafka(program: &str) -> Command {
     needed(tools::kafka(&[tools::FOR_SHORT, &[&CLASSES, "-Xlog:disable"]].concat(), program))
 }
 
-/// The tests start some 250 JVMs, and half of each one's time would go into loading the same client. A JVM does without the
+/// The tests start dozens of JVMs, and half of each one's time would go into loading the same client. A JVM does without the
 /// archive where none came of this.
 fn archive_classes() -> PathBuf {
     let archive = Path::new(env!("CARGO_TARGET_TMPDIR")).join("kafka.jsa");

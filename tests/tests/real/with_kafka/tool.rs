@@ -1,5 +1,5 @@
-//! Apache Kafka's administrative tools, unmodified, in JVMs that stay: one that starts for each call spends twenty times as
-//! much on that as on the call.
+//! Apache Kafka's administrative tools, unmodified, in JVMs that stay: with one of its own for each of some 230 calls,
+//! each took a CPU-second.
 
 use std::{
     io::{Read, Write},
