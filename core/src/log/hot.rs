@@ -27,6 +27,8 @@ const BATCH_OVERHEAD: u64 = 160;
 pub struct HotBatch {
     pub base_offset: Offset,
     pub last_offset: Offset,
+    /// Bytes of the batches before it, from wherever memory began: only differences mean anything.
+    position: u64,
     /// The header; of a batch that was copied, all of it.
     head: Bytes,
     body: Bytes,
@@ -36,7 +38,8 @@ impl HotBatch {
     /// Keeps `batch`, already placed, by reference or (a small one) by copy.
     pub fn new(batch: &Batch, header: &BatchHeader) -> Self {
         let (head, body) = (batch.header_bytes().clone(), batch.body_bytes().clone());
-        let mut kept = Self { base_offset: header.base_offset, last_offset: header.last_offset(), head, body };
+        let (base_offset, last_offset) = (header.base_offset, header.last_offset());
+        let mut kept = Self { base_offset, last_offset, position: 0, head, body };
         if batch.size() < COPIED_BYTES {
             kept.copy();
         }
@@ -126,7 +129,8 @@ impl Hot {
     }
 
     /// Adds the batch at the log's end. Gives the number of the run if a new one begins with it.
-    pub fn push(&mut self, batch: HotBatch) -> Option<u64> {
+    pub fn push(&mut self, mut batch: HotBatch) -> Option<u64> {
+        batch.position = self.end_position();
         let cost = batch.cost();
         self.cost += cost;
         if let Some(run) = self.runs.back_mut()
@@ -245,6 +249,17 @@ impl Hot {
         let skip =
             self.runs.get(first).map_or(0, |run| run.batches().partition_point(|batch| batch.last_offset < from));
         self.runs.range(first.min(self.runs.len())..).flat_map(|run| run.batches()).skip(skip)
+    }
+
+    /// Bytes of the batches from the one that holds `from` on that end below `below`. It walks none of them.
+    pub fn bytes_between(&self, from: Offset, below: Offset) -> u64 {
+        let position = |offset| self.from(offset).next().map_or_else(|| self.end_position(), |batch| batch.position);
+        position(below).saturating_sub(position(from))
+    }
+
+    fn end_position(&self) -> u64 {
+        let last = self.runs.back().and_then(|run| run.batches().last());
+        last.map_or(0, |batch| batch.position + batch.size())
     }
 }
 

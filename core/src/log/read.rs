@@ -102,10 +102,9 @@ impl Log {
         Read::Cold(self.cold_range(self.segment_of(from), from, below, (bytes_max, at_least_one)))
     }
 
-    /// Whether memory has more than `bytes` of the batches from the one holding `from` up to `below`.
-    pub fn has_more_than(&self, bytes: u32, from: Offset, below: Offset) -> bool {
-        let mut batches = self.hot.from(from).take_while(|batch| batch.last_offset < below);
-        batches.try_fold(u64::from(bytes), |left, batch| left.checked_sub(batch.size())).is_none()
+    /// Bytes that memory has of the batches from the one holding `from` up to `below`.
+    pub fn hot_bytes_between(&self, from: Offset, below: Offset) -> u64 {
+        self.hot.bytes_between(from, below)
     }
 
     /// Of the batch in memory that holds `offset`, which the log's start may have passed.

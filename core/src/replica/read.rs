@@ -79,9 +79,9 @@ impl Partition {
         self.log.read(from, self.end_of(sight), bytes_max, at_least_one)
     }
 
-    /// Whether a read of `bytes` from memory leaves something behind.
-    pub fn has_more_than(&self, bytes: u32, from: Offset, sight: Sight) -> bool {
-        self.log.has_more_than(bytes, from, self.end_of(sight))
+    /// Bytes that a read from `from` on would find in memory, if it had room for all.
+    pub fn hot_bytes(&self, from: Offset, sight: Sight) -> u64 {
+        self.log.hot_bytes_between(from, self.end_of(sight))
     }
 
     fn end_of(&self, sight: Sight) -> Offset {

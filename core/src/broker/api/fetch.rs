@@ -195,6 +195,11 @@ impl Fetching {
         }
     }
 
+    /// Whether a single batch may be too little. Else nobody has to count.
+    fn wants_many(&self) -> bool {
+        self.bytes_min > 1
+    }
+
     /// The broker that follows, if one does.
     fn replica(&self) -> Option<BrokerId> {
         match self.reader {

@@ -149,6 +149,9 @@ impl FetchWaits {
         let (mut all_found, sessions) = (Vec::new(), &self.sessions);
         let done = self.parked.release_any(ids.iter().copied(), |fetching| {
             fetching.look_again(sessions);
+            if topics.is_short_of(turn.now.monotonic, fetching) {
+                return false;
+            }
             let found = topics.read_all(turn.now.monotonic, fetching);
             let is_done = !found.cold.is_empty() || found.is_enough_for(fetching);
             all_found.extend(is_done.then_some(found));

@@ -128,6 +128,9 @@ impl Shelf {
         let is_hot = self.dir.hot_bytes() > 0;
         assert!(expected.starts_with(&found) && found.is_empty() == expected.is_empty(), "from {from} below {below}");
         assert!(!is_hot || found == expected, "from {from} below {below}");
+        if is_hot && bytes_max == u32::MAX {
+            assert_eq!(self.log.hot_bytes_between(from, below), found.len() as u64, "from {from} below {below}");
+        }
     }
 
     fn assert_finds(&self, at: Timestamp) {

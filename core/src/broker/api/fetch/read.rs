@@ -85,7 +85,7 @@ impl Topics {
                     found.is_urgent |= is_urgent(position, &told);
                     let before = found.bytes;
                     found.add(told, read);
-                    if self.is_cut_short(fetching, key, position.offset, bytes_max) {
+                    if fetching.wants_many() && self.hot_bytes(fetching, key, position.offset) > u64::from(bytes_max) {
                         found.spare_bytes += u64::from(bytes_max).saturating_sub(found.bytes - before);
                     }
                 }
@@ -99,10 +99,24 @@ impl Topics {
         found
     }
 
-    /// Whether the partition has more than there is room for. Not looked into for who is content with a single batch.
-    fn is_cut_short(&self, fetching: &Fetching, key: &FetchKey, from: Offset, room: u32) -> bool {
-        let partition = || self.partitions.get(self.located(key).ok()?);
-        fetching.bytes_min > 1 && partition().is_some_and(|found| found.has_more_than(room, from, fetching.sight()))
+    /// Whether it is plain that a Fetch which waits for many bytes has to wait on. That gathers no batch: to gather all that has
+    /// come so far, for each one that comes, is quadratic (Kafka's `DelayedFetch` goes by positions, too).
+    pub(in crate::broker) fn is_short_of(&self, now: Instant, fetching: &Fetching) -> bool {
+        let left = |missing: u64, (key, position): &(FetchKey, FetchPosition)| {
+            // The first batch alone, which may be larger than the partition's share.
+            let Ok((told, Read::Hot(first))) = self.read_partition((now, fetching), key, *position, (0, true)) else {
+                return None;
+            };
+            let share = first.len().max(position.bytes_max.max(0) as u64);
+            let bytes = self.hot_bytes(fetching, key, position.offset).min(share);
+            (!is_urgent(position, &told) && bytes < missing).then(|| missing - bytes)
+        };
+        fetching.wants_many() && fetching.partitions.iter().try_fold(fetching.bytes_min, left).is_some()
+    }
+
+    fn hot_bytes(&self, fetching: &Fetching, key: &FetchKey, from: Offset) -> u64 {
+        let partition = self.located(key).ok().and_then(|id| self.partitions.get(id));
+        partition.map_or(0, |partition| partition.hot_bytes(from, fetching.sight()))
     }
 
     /// Why there is nothing of a partition, and who leads it, if the reader is told such things.

@@ -5,20 +5,28 @@ use kafka_wire::{
 
 use super::*;
 use crate::{
-    broker::tests::{Asked, TestBroker},
+    broker::tests::{Asked, TestBroker, batch},
     wire::Api,
 };
 
 const READ_COMMITTED: i8 = 1;
 
 fn fetch(broker: &mut TestBroker, offset: Offset) -> Asked {
+    wait_for(broker, 1, &[(offset, 1 << 20)])
+}
+
+/// `partitions`: from where, and at most how many bytes.
+fn wait_for(broker: &mut TestBroker, bytes: i32, partitions: &[(Offset, i32)]) -> Asked {
     let mut request = FetchRequest::default();
     (request.replica_id, request.isolation_level) = (-1, READ_COMMITTED);
-    (request.min_bytes, request.max_bytes) = (1, 1 << 20);
-    let (mut topic, mut row) = (FetchTopic::default(), FetchPartition::default());
+    (request.min_bytes, request.max_bytes, request.max_wait_ms) = (bytes, 1 << 20, 500);
+    let mut topic = FetchTopic::default();
     topic.topic = "one".into();
-    (row.fetch_offset, row.partition_max_bytes) = (offset, 1 << 20);
-    topic.partitions.push(row);
+    for (partition, (offset, share)) in (0..).zip(partitions) {
+        let mut row = FetchPartition::default();
+        (row.partition, row.fetch_offset, row.partition_max_bytes) = (partition, *offset, *share);
+        topic.partitions.push(row);
+    }
     request.topics.push(topic);
     broker.ask_with_waits((Api::Fetch, 12), &request, |topics, turn, ask, request, waits| {
         waits.fetch.on_fetch(turn, topics, ask, request)
@@ -52,4 +60,52 @@ fn nothing_is_given_of_what_was_let_go_while_it_was_loaded() {
     assert_eq!(told(&first), (ErrorCode::OffsetOutOfRange.code(), false, 0));
     let [second] = broker.load().try_into().unwrap();
     assert_eq!(told(&second), (0, true, 0));
+}
+
+/// Whether the one Fetch that waits is known to be short without gathering, and its answer if it gets one.
+fn look_again(broker: &mut TestBroker) -> (bool, Option<Asked>) {
+    broker.turn_with_waits(|topics, waits, turn| {
+        let is_short = waits.fetch.parked.iter().all(|(.., fetching)| topics.is_short_of(turn.now.monotonic, fetching));
+        let touched = topics.take_touched();
+        (is_short, waits.fetch.on_touched(turn, topics, &touched).pop().map(Asked::from))
+    })
+}
+
+#[test]
+fn who_waits_for_many_bytes_has_nothing_gathered_until_they_are_there() {
+    let size = batch(&[1]).size() as i32;
+    // What is waited for, the shares of two partitions, and where batches come: the last one makes it enough.
+    let cases: [(i32, [i32; 2], &[PartitionIndex]); 4] = [
+        (3 * size, [1 << 20; 2], &[0, 1, 0]),
+        (3 * size + 1, [1 << 20; 2], &[0, 1, 0, 1]),
+        // A partition counts with no more than its share, and with all of that once it has more.
+        (2 * size + 1, [size + 1, 1 << 20], &[0, 0, 0, 0, 1]),
+        // The first batch counts whole.
+        (size, [1, 1], &[1]),
+    ];
+    for (bytes, shares, arrivals) in cases {
+        let mut broker = TestBroker::new();
+        let topic = broker.with_topic("one", 2, &[]);
+        assert!(wait_for(&mut broker, bytes, &shares.map(|share| (0, share))).is_parked());
+        for (count, partition) in (1..).zip(arrivals) {
+            broker.append(topic, *partition, &[1]);
+            let (is_short, answer) = look_again(&mut broker);
+            let is_last = count == arrivals.len();
+            assert_eq!((is_short, answer.is_some()), (!is_last, is_last), "{bytes} bytes, batch {count}");
+        }
+    }
+}
+
+#[test]
+fn who_waits_for_many_bytes_hears_of_an_error_at_once() {
+    let mut broker = TestBroker::new();
+    let topic = broker.with_topic("one", 1, &[]);
+    broker.append(topic, 0, &[1, 2]);
+    assert!(wait_for(&mut broker, 1 << 20, &[(0, 1 << 20)]).is_parked());
+    broker.turn(|topics, turn| {
+        let id = TopicPartition { topic, partition: 0 };
+        topics.partitions.get_mut(id).unwrap().delete_records(turn, &mut topics.dir, 2).unwrap();
+        topics.touch(id);
+    });
+    assert_eq!(told(&look_again(&mut broker).1.unwrap()), (ErrorCode::OffsetOutOfRange.code(), false, 0));
 }
