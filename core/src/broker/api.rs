@@ -73,7 +73,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use kafka_wire_core::{KafkaDecode, KafkaEncode};
 
-use super::named::{Named, NamedTopic, keep_last, named_twice};
+use super::named::{Named, NamedTopic, each_once, keep_last, named_twice};
 use crate::{
     effect::{Frame, Listener},
     error::ErrorCode,

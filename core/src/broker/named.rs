@@ -20,6 +20,14 @@ pub(super) fn named_twice<N: Copy + Ord>(names: impl Iterator<Item = N>) -> Sort
     names.filter(|name| !named.insert(*name)).collect()
 }
 
+/// The first of each name, in their order, and whether it comes again: Kafka refuses such a one once.
+pub(super) fn each_once<'a, T, N: Copy + Ord>(all: &'a [T], name: impl Fn(&'a T) -> N) -> Vec<(&'a T, bool)> {
+    let twice = named_twice(all.iter().map(&name));
+    let mut untold = twice.clone();
+    let marked = all.iter().map(|one| (one, twice.contains(&name(one))));
+    marked.filter(|(one, is_twice)| !is_twice || untold.remove(&name(one))).collect()
+}
+
 /// What a request has named so far.
 pub(super) struct Named {
     /// Each with a number, so that a long name is not compared again for each of its partitions.

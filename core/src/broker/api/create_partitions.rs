@@ -17,7 +17,7 @@ use kafka_wire::{
 };
 use kafka_wire_core::StrBytes;
 
-use super::{Ask, Handled, named_twice};
+use super::{Ask, Handled, create_topics::duplicate, each_once};
 use crate::{
     broker::{Topics, decide::Due},
     controller::{Change, Controller, Decision, NewPartitions, Refused},
@@ -35,21 +35,12 @@ impl Topics {
     ) -> Handled {
         let mut changes = Vec::new();
         let mut results = Vec::with_capacity(request.topics.len());
-        let twice = named_twice(request.topics.iter().map(|asked| &asked.name));
-        let mut untold = twice.clone();
-        for asked in &request.topics {
-            let grown = match twice.contains(&asked.name) {
-                true if !untold.remove(&asked.name) => continue,
-                true => Err(Refused::new(ErrorCode::InvalidRequest, "Duplicate topic name.")),
+        for (asked, is_twice) in each_once(&request.topics, |asked| &asked.name) {
+            let grown = match is_twice {
+                true => Err(duplicate()),
                 false => self.add_asked(asked, request.validate_only, &mut changes),
             };
-            let mut result = CreatePartitionsTopicResult::default();
-            result.name = asked.name.clone();
-            if let Err(refused) = grown {
-                result.error_code = ask.refuse(turn, refused.error);
-                result.error_message = refused.message.map(StrBytes::from);
-            }
-            results.push(result);
+            results.push(grown_result(turn, ask, asked, grown));
         }
         let answer = move |error: Option<ErrorCode>| {
             let mut response = CreatePartitionsResponse::default();
@@ -88,31 +79,34 @@ pub(in crate::broker) fn decide(
     ask: Ask,
     request: CreatePartitionsRequest,
 ) -> Decision<Due> {
-    let twice = named_twice(request.topics.iter().map(|asked| &asked.name));
-    let mut untold = twice.clone();
-    let told = request.topics.iter().filter(|asked| !twice.contains(&asked.name) || untold.remove(&asked.name));
-    let told: Vec<&CreatePartitionsTopic> = told.collect();
+    let told = each_once(&request.topics, |asked| &asked.name);
     let new: Vec<NewPartitions> =
-        told.iter().filter(|asked| !twice.contains(&asked.name)).map(|asked| new_partitions(asked)).collect();
+        told.iter().filter(|(_, is_twice)| !is_twice).map(|(asked, _)| new_partitions(asked)).collect();
     let decision = controller.create_partitions(turn.rng, &new, request.validate_only);
     decision.map(|grown| {
         let mut grown = grown.into_iter();
         let mut response = CreatePartitionsResponse::default();
-        for asked in told {
-            let grown = match twice.contains(&asked.name) {
-                true => Err(Refused::new(ErrorCode::InvalidRequest, "Duplicate topic name.")),
-                false => grown.next().unwrap_or(Ok(())),
-            };
-            let mut result = CreatePartitionsTopicResult::default();
-            result.name = asked.name.clone();
-            if let Err(refused) = grown {
-                result.error_code = ask.refuse(turn, refused.error);
-                result.error_message = refused.message.map(StrBytes::from);
-            }
-            response.results.push(result);
+        for (asked, is_twice) in told {
+            let grown = if is_twice { Err(duplicate()) } else { grown.next().unwrap_or(Ok(())) };
+            response.results.push(grown_result(turn, ask, asked, grown));
         }
         ask.due(&response, &refusal(&request, ErrorCode::NotController))
     })
+}
+
+fn grown_result(
+    turn: &mut Turn<'_>,
+    ask: Ask,
+    asked: &CreatePartitionsTopic,
+    grown: Result<(), Refused>,
+) -> CreatePartitionsTopicResult {
+    let mut result = CreatePartitionsTopicResult::default();
+    result.name = asked.name.clone();
+    if let Err(refused) = grown {
+        result.error_code = ask.refuse(turn, refused.error);
+        result.error_message = refused.message.map(StrBytes::from);
+    }
+    result
 }
 
 /// Every topic is told the same.

@@ -28,7 +28,7 @@ use kafka_wire_core::{StrBytes, Uuid};
 use super::{
     Ask, Handled,
     describe_configs::{ConfigSource, topic_source},
-    named_twice,
+    each_once,
 };
 use crate::{
     broker::{Topics, decide::Due},
@@ -56,12 +56,9 @@ impl Topics {
     ) -> Handled {
         let (mut changes, mut planned) = (Vec::new(), Planned::default());
         let mut results = Vec::with_capacity(request.topics.len());
-        let twice = named_twice(request.topics.iter().map(|asked| &asked.name));
-        let mut untold = twice.clone();
-        for asked in &request.topics {
-            let made = match twice.contains(&asked.name) {
-                true if !untold.remove(&asked.name) => continue,
-                true => Err(Refused::new(ErrorCode::InvalidRequest, "Duplicate topic name.")),
+        for (asked, is_twice) in each_once(&request.topics, |asked| &asked.name) {
+            let made = match is_twice {
+                true => Err(duplicate()),
                 false if request.validate_only => self.plan_asked(asked, &mut planned),
                 false => self.create_asked(turn, asked, &mut changes),
             };
@@ -103,8 +100,7 @@ impl Topics {
         check_topic_name(&asked.name)?;
         let new = new_topic(asked)?;
         changes.extend(self.catalog.create_topic(turn.rng, &new)?);
-        let missing = || Refused::new(ErrorCode::UnknownServerError, "the topic is gone again");
-        self.catalog.topic_named(&new.name).cloned().ok_or_else(missing)
+        self.catalog.topic_named(&new.name).cloned().ok_or_else(gone)
     }
 
     fn created_result(
@@ -164,14 +160,11 @@ pub(in crate::broker) fn decide(
     ask: Ask,
     request: CreateTopicsRequest,
 ) -> Decision<Due> {
-    let twice = named_twice(request.topics.iter().map(|asked| &asked.name));
-    let mut untold = twice.clone();
     let mut rows: Vec<(&CreatableTopic, Result<(), Refused>)> = Vec::with_capacity(request.topics.len());
     let mut new = Vec::new();
-    for asked in &request.topics {
-        let meant = match twice.contains(&asked.name) {
-            true if !untold.remove(&asked.name) => continue,
-            true => Err(Refused::new(ErrorCode::InvalidRequest, "Duplicate topic name.")),
+    for (asked, is_twice) in each_once(&request.topics, |asked| &asked.name) {
+        let meant = match is_twice {
+            true => Err(duplicate()),
             false => check_topic_name(&asked.name).and_then(|()| new_topic(asked)),
         };
         rows.push((asked, meant.map(|topic| new.push(topic))));
@@ -186,6 +179,10 @@ pub(in crate::broker) fn decide(
         }
         ask.due(&response, &refusal(&request, ErrorCode::NotController))
     })
+}
+
+pub(super) fn duplicate() -> Refused {
+    Refused::new(ErrorCode::InvalidRequest, "Duplicate topic name.")
 }
 
 fn gone() -> Refused {

@@ -16,10 +16,10 @@ use kafka_wire::{
 };
 use kafka_wire_core::{StrBytes, Uuid};
 
-use super::{Ask, Handled, named_twice};
+use super::{Ask, Handled, each_once};
 use crate::{
     broker::{Topics, decide::Due},
-    controller::{Catalog, Change, Controller, Decision, Image, Refused, image::TopicRegistration},
+    controller::{Catalog, Controller, Decision, Image, Refused, image::TopicRegistration},
     error::ErrorCode,
     ids::TopicId,
     sorted::SortedSet,
@@ -37,28 +37,12 @@ impl Topics {
         let asked = asked(request);
         let mut changes = Vec::new();
         let mut results = Vec::with_capacity(asked.len());
-        let twice = named_twice(asked.iter().map(key));
-        let mut untold = twice.clone();
-        let both_ways = named_both_ways(&self.catalog, &asked);
-        for topic in &asked {
-            let is_twice = twice.contains(&key(topic));
-            if is_twice && !untold.remove(&key(topic)) {
-                continue;
-            }
-            let meant = if is_twice { Err(duplicate(topic)) } else { meant(&self.catalog, topic) };
-            let mut told_id = topic.topic_id;
-            let gone = match meant {
-                // It is told by its name.
-                Ok(id) if both_ways.contains(&id) && topic.name.is_none() => continue,
-                Ok(id) if both_ways.contains(&id) => {
-                    told_id = Uuid::from_bytes(id.0);
-                    let why = "The provided topic name maps to an ID that was already supplied.";
-                    Err(Refused::new(ErrorCode::InvalidRequest, why))
-                }
-                Ok(id) => self.delete_meant(id, &mut changes),
-                Err(why) => Err(why),
-            };
-            results.push(deleted_result(turn, ask, (&topic.name, told_id), gone));
+        for (told, meant) in rows(&self.catalog, &asked) {
+            let gone = meant.and_then(|(name, id)| {
+                changes.extend(self.catalog.delete_topic(id)?);
+                Ok((name, id))
+            });
+            results.push(deleted_result(turn, ask, told, gone));
         }
         let answer = move |error: Option<ErrorCode>| {
             let mut response = DeleteTopicsResponse::default();
@@ -74,14 +58,12 @@ impl Topics {
         let version = self.carry_out(turn, changes);
         ask.after_commit(version, timeout_ms, answer)
     }
-
-    /// Gives the name and id of what is gone.
-    fn delete_meant(&mut self, id: TopicId, changes: &mut Vec<Change>) -> Result<(String, TopicId), Refused> {
-        let name = self.catalog.topic(id).map(|topic| topic.name.clone()).unwrap_or_default();
-        changes.extend(self.catalog.delete_topic(id)?);
-        Ok((name, id))
-    }
 }
+
+/// The name and id by which a topic is told if it is refused.
+type Told<'a> = (&'a Option<StrBytes>, Uuid);
+/// The name and id of a topic that there is.
+type Meant = Result<(String, TopicId), Refused>;
 
 /// What topics there are, by whoever decides.
 trait Known {
@@ -118,31 +100,8 @@ pub(in crate::broker) fn decide(
 ) -> Decision<Due> {
     let refused = refusal(request.clone(), ErrorCode::NotController);
     let asked = asked(request);
-    let known = controller.decided();
-    let both_ways = named_both_ways(known, &asked);
-    let twice = named_twice(asked.iter().map(key));
-    let mut untold = twice.clone();
-    let mut rows = Vec::with_capacity(asked.len());
-    let mut ids = Vec::new();
-    for topic in &asked {
-        let is_twice = twice.contains(&key(topic));
-        if is_twice && !untold.remove(&key(topic)) {
-            continue;
-        }
-        let found = if is_twice { Err(duplicate(topic)) } else { meant(known, topic) };
-        let mut told = (&topic.name, topic.topic_id);
-        let found = match found {
-            Ok(id) if both_ways.contains(&id) && topic.name.is_none() => continue,
-            Ok(id) if both_ways.contains(&id) => {
-                told.1 = Uuid::from_bytes(id.0);
-                let why = "The provided topic name maps to an ID that was already supplied.";
-                Err(Refused::new(ErrorCode::InvalidRequest, why))
-            }
-            found => found,
-        };
-        rows.push((told, found.map(|id| (known.name_of(id).unwrap_or_default(), id))));
-        ids.extend(rows.last().and_then(|(_, found)| found.as_ref().ok()).map(|(_, id)| *id));
-    }
+    let rows = rows(controller.decided(), &asked);
+    let ids: Vec<TopicId> = rows.iter().filter_map(|(_, meant)| Some(meant.as_ref().ok()?.1)).collect();
     let decision = controller.delete_topics(&ids);
     decision.map(|deleted| {
         let mut deleted = deleted.into_iter();
@@ -181,6 +140,23 @@ fn asked(request: DeleteTopicsRequest) -> Vec<DeleteTopicState> {
     request.topics.into_iter().chain(named).collect()
 }
 
+/// One for each row of the answer.
+fn rows<'a>(known: &impl Known, asked: &'a [DeleteTopicState]) -> Vec<(Told<'a>, Meant)> {
+    let both_ways = named_both_ways(known, asked);
+    let row = |(topic, is_twice): (&'a DeleteTopicState, bool)| {
+        match if is_twice { Err(duplicate(topic)) } else { meant(known, topic) } {
+            // It is told by its name.
+            Ok(id) if both_ways.contains(&id) && topic.name.is_none() => None,
+            Ok(id) if both_ways.contains(&id) => {
+                let why = "The provided topic name maps to an ID that was already supplied.";
+                Some(((&topic.name, Uuid::from_bytes(id.0)), Err(Refused::new(ErrorCode::InvalidRequest, why))))
+            }
+            id => Some(((&topic.name, topic.topic_id), id.map(|id| (known.name_of(id).unwrap_or_default(), id)))),
+        }
+    };
+    each_once(asked, key).into_iter().filter_map(row).collect()
+}
+
 /// Topics that are named and whose id is there too.
 fn named_both_ways(known: &impl Known, asked: &[DeleteTopicState]) -> SortedSet<TopicId> {
     let by_id: SortedSet<TopicId> = asked.iter().map(|topic| key(topic).1).collect();
@@ -213,12 +189,7 @@ fn duplicate(asked: &DeleteTopicState) -> Refused {
     Refused::new(ErrorCode::InvalidRequest, what)
 }
 
-fn deleted_result(
-    turn: &mut Turn<'_>,
-    ask: Ask,
-    (name, id): (&Option<StrBytes>, Uuid),
-    gone: Result<(String, TopicId), Refused>,
-) -> DeletableTopicResult {
+fn deleted_result(turn: &mut Turn<'_>, ask: Ask, (name, id): Told<'_>, gone: Meant) -> DeletableTopicResult {
     let mut result = DeletableTopicResult::default();
     match gone {
         Ok((name, id)) => {

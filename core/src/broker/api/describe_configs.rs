@@ -124,12 +124,23 @@ impl Topics {
 
 fn takes(named: &mut Named, resource: &DescribeConfigsResource) -> bool {
     let (kind, name) = resource_key(resource.resource_type, &resource.resource_name);
-    named.parts_of(&name.map_or_else(str::to_owned, |id| id.to_string()))(kind.into())
+    match name {
+        ResourceName::Broker(id) => named.parts_of(&id.to_string())(kind.into()),
+        ResourceName::Written(name) => named.parts_of(name)(kind.into()),
+    }
 }
 
-/// What tells resources apart. A broker's id has as many spellings as zeros fit before it.
-pub(super) fn resource_key(kind: i8, name: &str) -> (i8, Result<i32, &str>) {
-    (kind, name.parse().ok().filter(|_| kind == BROKER_RESOURCE).ok_or(name))
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum ResourceName<'a> {
+    /// An id has as many spellings as zeros fit before it.
+    Broker(i32),
+    Written(&'a str),
+}
+
+/// What tells resources apart.
+pub(super) fn resource_key(kind: i8, name: &str) -> (i8, ResourceName<'_>) {
+    let id = name.parse().ok().filter(|_| kind == BROKER_RESOURCE);
+    (kind, id.map_or(ResourceName::Written(name), ResourceName::Broker))
 }
 
 /// A broker is asked about itself only.

@@ -28,8 +28,8 @@ use kafka_wire_core::{KafkaEncode, StrBytes};
 
 use super::{
     Ask, Handled,
-    describe_configs::resource_key,
     describe_configs::{BROKER_RESOURCE, TOPIC_RESOURCE},
+    describe_configs::{ResourceName, resource_key},
     named_twice,
 };
 use crate::{
@@ -131,7 +131,7 @@ fn check_altered_broker(catalog: &Catalog, name: &str) -> Result<(), Refused> {
     Err(Refused::new(ErrorCode::InvalidRequest, why))
 }
 
-fn key(resource: &AlterConfigsResource) -> (i8, Result<i32, &str>) {
+fn key(resource: &AlterConfigsResource) -> (i8, ResourceName<'_>) {
     resource_key(resource.resource_type, &resource.resource_name)
 }
 
