@@ -16,6 +16,42 @@ macro_rules! tell_leader {
     };
 }
 
+/// Both ways of the answers to BeginQuorumEpoch and EndQuorumEpoch, which have the same fields in types of their own.
+macro_rules! answers_that_it_heard {
+    ($response:ident) => {
+        pub(super) fn refusal(error: ErrorCode) -> $response {
+            let mut response = $response::default();
+            response.error_code = error.code();
+            response
+        }
+
+        pub(super) fn response(answer: &Answer, leader: Option<&Address>, version: i16) -> $response {
+            let mut partition = PartitionData::default();
+            partition.error_code = code(&answer.said);
+            (partition.leader_id, partition.leader_epoch) = (leader_id(answer.standing), answer.standing.epoch);
+            let mut topic = TopicData::default();
+            (topic.topic_name, topic.partitions) = (METADATA_TOPIC.into(), vec![partition]);
+            let mut response = $response::default();
+            response.topics = vec![topic];
+            tell_leader!(response.node_endpoints: NodeEndpoint, answer.standing, leader, version);
+            response
+        }
+
+        /// # Errors
+        /// What the voter says of the request as a whole.
+        pub(super) fn answer(response: &$response) -> Result<Told, ErrorCode> {
+            error(response.error_code).map_or(Ok(()), Err)?;
+            let topic = only(&response.topics)?;
+            let partition = only(&topic.partitions)?;
+            check_partition(&topic.topic_name, partition.partition_index)?;
+            let said = error(partition.error_code).map_or(Ok(Said::Heard), Err);
+            let standing = standing(check_epoch(partition.leader_epoch)?, partition.leader_id);
+            let endpoints = response.node_endpoints.iter().map(|it| (it.node_id, &*it.host, i32::from(it.port)));
+            Ok(Told { answer: Answer { standing, said }, leader: address_of(standing, endpoints) })
+        }
+    };
+}
+
 mod allocate_producer_ids;
 mod alter_partition;
 mod begin_quorum_epoch;

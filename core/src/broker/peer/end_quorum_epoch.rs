@@ -39,24 +39,6 @@ pub(super) fn question(request: &EndQuorumEpochRequest, member: &Member) -> Resu
     })
 }
 
-pub(super) fn refusal(error: ErrorCode) -> EndQuorumEpochResponse {
-    let mut response = EndQuorumEpochResponse::default();
-    response.error_code = error.code();
-    response
-}
-
-pub(super) fn response(answer: &Answer, leader: Option<&Address>, version: i16) -> EndQuorumEpochResponse {
-    let mut partition = PartitionData::default();
-    partition.error_code = code(&answer.said);
-    (partition.leader_id, partition.leader_epoch) = (leader_id(answer.standing), answer.standing.epoch);
-    let mut topic = TopicData::default();
-    (topic.topic_name, topic.partitions) = (METADATA_TOPIC.into(), vec![partition]);
-    let mut response = EndQuorumEpochResponse::default();
-    response.topics = vec![topic];
-    tell_leader!(response.node_endpoints: NodeEndpoint, answer.standing, leader, version);
-    response
-}
-
 /// The request that asks it, in the latest version.
 pub(super) fn request(question: &Question, member: &Member) -> Option<EndQuorumEpochRequest> {
     let Question::EndQuorumEpoch { epoch, leader, successors } = question else { return None };
@@ -79,15 +61,4 @@ pub(super) fn request(question: &Question, member: &Member) -> Option<EndQuorumE
     Some(request)
 }
 
-/// # Errors
-/// What the voter says of the request as a whole.
-pub(super) fn answer(response: &EndQuorumEpochResponse) -> Result<Told, ErrorCode> {
-    error(response.error_code).map_or(Ok(()), Err)?;
-    let topic = only(&response.topics)?;
-    let partition = only(&topic.partitions)?;
-    check_partition(&topic.topic_name, partition.partition_index)?;
-    let said = error(partition.error_code).map_or(Ok(Said::Heard), Err);
-    let standing = standing(check_epoch(partition.leader_epoch)?, partition.leader_id);
-    let endpoints = response.node_endpoints.iter().map(|it| (it.node_id, &*it.host, i32::from(it.port)));
-    Ok(Told { answer: Answer { standing, said }, leader: address_of(standing, endpoints) })
-}
+answers_that_it_heard!(EndQuorumEpochResponse);
