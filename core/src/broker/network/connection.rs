@@ -46,23 +46,6 @@ pub(super) enum Next {
     Close(CloseReason),
 }
 
-/// Why no request can be read.
-enum Unread {
-    Nothing,
-    Starved,
-    Close(CloseReason),
-}
-
-impl From<Unread> for Next {
-    fn from(why: Unread) -> Self {
-        match why {
-            Unread::Nothing => Self::Nothing,
-            Unread::Starved => Self::Held,
-            Unread::Close(why) => Self::Close(why),
-        }
-    }
-}
-
 #[derive(Clone, Debug)]
 pub(super) struct Connection {
     pub id: ConnectionId,
@@ -163,8 +146,9 @@ impl Connection {
         }
         if self.held.is_none() {
             match self.read(turn, bytes_max, room) {
-                Ok(request) => self.held = Some(request),
-                Err(why) => return why.into(),
+                Ok(Next::Request(request)) => self.held = Some(request),
+                Ok(other) => return other,
+                Err(why) => return Next::Close(why),
             }
         }
         // Only a Produce may follow, and only Produces: they are appended and answered in the order of the queue.
@@ -181,25 +165,23 @@ impl Connection {
         Next::Request(request)
     }
 
-    fn read(&mut self, turn: &mut Turn<'_>, bytes_max: u32, room: &mut Room) -> Result<Request, Unread> {
-        let bad_length = |_| Unread::Close(CloseReason::FrameLength);
+    fn read(&mut self, turn: &mut Turn<'_>, bytes_max: u32, room: &mut Room) -> Result<Next, CloseReason> {
+        let bad_length = |_| CloseReason::FrameLength;
         let Some(bytes) = self.splitter.frame_bytes(bytes_max).map_err(bad_length)? else {
-            return Err(Unread::Nothing);
+            return Ok(Next::Nothing);
         };
         if self.reserved == 0 {
             let (now, bytes) = (turn.now.monotonic, u64::from(bytes));
             if !room.take(now, self.id, bytes, self.buffered() >= bytes) {
-                return Err(Unread::Starved);
+                return Ok(Next::Held);
             }
             (self.reserved, self.reserved_at) = (bytes, now);
         }
-        let Some(frame) = self.splitter.next_frame(bytes_max).map_err(bad_length)? else { return Err(Unread::Nothing) };
-        let (head, body) = RequestHead::decode(frame.clone(), self.listener, bytes_max).map_err(|why| {
-            Unread::Close(match why {
-                HeaderError::UnknownApi(_) => CloseReason::UnknownApi,
-                HeaderError::UnsupportedVersion(..) => CloseReason::UnsupportedVersion,
-                HeaderError::Undecodable => CloseReason::Undecodable,
-            })
+        let Some(frame) = self.splitter.next_frame(bytes_max).map_err(bad_length)? else { return Ok(Next::Nothing) };
+        let (head, body) = RequestHead::decode(frame.clone(), self.listener, bytes_max).map_err(|why| match why {
+            HeaderError::UnknownApi(_) => CloseReason::UnknownApi,
+            HeaderError::UnsupportedVersion(..) => CloseReason::UnsupportedVersion,
+            HeaderError::Undecodable => CloseReason::Undecodable,
         })?;
         self.last_active = turn.now.monotonic;
         let RequestHead { api, version, correlation, client_id } = head;
@@ -213,13 +195,13 @@ impl Connection {
             correlation,
             bytes,
         });
-        Ok(Request {
+        Ok(Next::Request(Request {
             ask: Ask { request, connection, listener, api, version, correlation },
             frame,
             body,
             host: self.host,
             client_id,
-        })
+        }))
     }
 
     pub fn set_answer(&mut self, request: RequestId, answer: Answer) {

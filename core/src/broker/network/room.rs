@@ -1,7 +1,8 @@
 //! Memory of requests that are read or in hand, and who waits for some.
 //!
 //! A frame is read on only once its length was set aside. Frames that are still under way leave a part to those that have come
-//! whole: whoever only announces long ones cannot keep heartbeats and votes out.
+//! whole: whoever only announces long ones cannot keep heartbeats and votes out. But for a frame of more than half of all memory, which
+//! may take that part too, until it is closed for keeping others waiting. The native defaults allow none.
 
 use std::time::Duration;
 
