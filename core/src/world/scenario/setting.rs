@@ -140,10 +140,6 @@ const SETTINGS: &[Setting] = &[
     setting!(positive "load.bytes", u32, 1 << 26, dir.load_bytes),
 ];
 
-/// Configs of which a broker makes so many of something at once.
-const COUNTS: [(&str, u64); 3] =
-    [("num.network.threads", 1_000), ("num.io.threads", 10_000), ("num.partitions", PARTITIONS_MAX)];
-
 /// Whether `name` is one of a setting.
 pub(super) fn is_setting(name: &str) -> bool {
     name == "config" || SETTINGS.iter().any(|setting| setting.name == name)
@@ -169,8 +165,9 @@ fn set_config(swarm: &mut Swarm, word: Word<'_>) -> Result<String, Wrong> {
     if value.contains("..") {
         value = drawn(&value, (0, u32::MAX), swarm.seed ^ RANGES << 16)?.to_string();
     }
-    if let Some((_, most)) = COUNTS.iter().find(|(count, _)| *count == name) {
-        Word(&value).number(*most)?;
+    // A broker takes more than a world can afford.
+    if name == "num.partitions" {
+        Word(&value).number(PARTITIONS_MAX)?;
     }
     swarm.config.set(&name, &value).map_err(|_| format!("no broker takes {} as {}", shown(&value), shown(&name)))?;
     Ok(format!("config {name}"))
