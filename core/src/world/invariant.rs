@@ -169,11 +169,12 @@ impl Invariants {
 
     /// A server takes bytes off a connection.
     pub(super) fn on_bytes(&mut self, server: u32, connection: ConnectionId, bytes: &[u8], now: Instant) {
-        self.exchanges.on_bytes(server, connection, bytes, now, |head| self.letting_go.on_request(head));
+        self.exchanges.on_bytes(server, connection, bytes, now, |head| self.letting_go.on_request(connection, head));
     }
 
     /// A server writes a frame.
     pub(super) fn on_frame(&mut self, connection: ConnectionId, frame: Bytes) {
+        self.letting_go.on_frame(connection, &frame);
         self.exchanges.on_frame(connection, frame);
     }
 
@@ -214,6 +215,7 @@ impl Invariants {
         }
         let result = self.replication.check_in_sync(servers, |server| self.damage.is_on(server));
         self.expect(now, result);
+        self.letting_go.settle();
         let result = self.exchanges.settle(now, servers);
         self.expect(now, result);
     }

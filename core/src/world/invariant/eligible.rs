@@ -47,3 +47,47 @@ impl Clearings {
         who.next().is_none() && cleared > self.changed.get(&id)
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{
+        controller::image::PartitionRegistration,
+        decider::Decided,
+        ids::{BrokerId, DirectoryId, TopicId},
+        record::{BatchBuilder, Compression, internal::metadata::*},
+        time::Timestamp,
+    };
+
+    const ID: TopicPartition = TopicPartition { topic: TopicId([7; 16]), partition: 0 };
+
+    /// Of a partition of the topic `t` that is made, and of which `later` is said.
+    fn is_excused(later: &[MetadataRecord]) -> bool {
+        let placed = PartitionRegistration::new(vec![BrokerId(1)], vec![DirectoryId::UNASSIGNED], vec![BrokerId(1)]);
+        let topic = TopicRecord { name: "t".into(), topic_id: ID.topic };
+        let made = [MetadataRecord::Topic(topic), MetadataRecord::Partition(placed.to_record(ID))];
+        let (mut image, mut batch) = (Image::default(), BatchBuilder::new(Compression::None));
+        for (offset, record) in (0..).zip(made.iter().chain(later)) {
+            image.apply(record, offset);
+            batch.append(Timestamp(0), None, Some(&record.encode()), &[]);
+        }
+        let mut clearings = Clearings::default();
+        clearings.on_committed(&batch.finish(None));
+        clearings.has_left_nobody(&image, ID)
+    }
+
+    #[test]
+    fn only_a_clearing_that_has_the_last_word_excuses_a_partition_that_nobody_may_lead() {
+        let cleared = |name: &str| MetadataRecord::ClearElr(ClearElrRecord { topic_name: name.into() });
+        let eligible = |who: &[BrokerId]| {
+            let (isr, eligible_leader_replicas) = (Some(Vec::new()), Some(who.to_vec()));
+            let change = PartitionChangeRecord { topic_id: ID.topic, partition_id: 0, ..Default::default() };
+            MetadataRecord::PartitionChange(PartitionChangeRecord { isr, eligible_leader_replicas, ..change })
+        };
+        assert!(is_excused(&[eligible(&[BrokerId(1)]), cleared("t")]));
+        assert!(is_excused(&[eligible(&[BrokerId(1)]), cleared("")]));
+        assert!(!is_excused(&[cleared("t")]), "one is in sync");
+        assert!(!is_excused(&[eligible(&[]), cleared("another")]));
+        assert!(!is_excused(&[cleared("t"), eligible(&[])]));
+    }
+}

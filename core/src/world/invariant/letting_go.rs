@@ -9,7 +9,7 @@ use super::{Checked, ghost::Kept};
 use crate::{
     config::TopicConfig,
     effect::Listener,
-    ids::{Offset, PartitionIndex, TopicPartition},
+    ids::{ConnectionId, Offset, PartitionIndex, TopicPartition},
     sorted::SortedMap,
     time::Timestamp,
     wire::{Api, RequestHead, message},
@@ -20,10 +20,21 @@ const ALL: Offset = -1;
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct LettingGo {
-    /// How often brokers were asked to delete up to an offset, and have not done so.
-    asked: SortedMap<(String, PartitionIndex, Offset), u32>,
+    /// What brokers were asked to delete, and have neither done nor answered. One whose connection has ended may still have its turn.
+    asked: Vec<Asked>,
     /// The furthest that any replica's start was.
     starts: SortedMap<TopicPartition, Offset>,
+}
+
+#[derive(Clone, Debug)]
+struct Asked {
+    /// By its connection and its correlation id.
+    request: (ConnectionId, i32),
+    topic: String,
+    partition: PartitionIndex,
+    below: Offset,
+    /// In this step, whose events are still to be looked at.
+    is_answered: bool,
 }
 
 /// A replica whose log begins at `to` from `now` on, by its broker's clock.
@@ -38,7 +49,7 @@ pub(super) struct Move<'a> {
 
 impl LettingGo {
     /// A request has come to a broker. `head`: the front of its frame, without the length.
-    pub fn on_request(&mut self, head: &[u8]) {
+    pub fn on_request(&mut self, connection: ConnectionId, head: &[u8]) {
         if !head.starts_with(&Api::DeleteRecords.key().to_be_bytes()) {
             return;
         }
@@ -47,10 +58,25 @@ impl LettingGo {
         };
         let Ok(request) = message::decode::<DeleteRecordsRequest>(body, head.version) else { return };
         for topic in &request.topics {
-            for asked in &topic.partitions {
-                *self.asked.entry((topic.name.to_string(), asked.partition_index, asked.offset)).or_default() += 1;
-            }
+            self.asked.extend(topic.partitions.iter().map(|asked| Asked {
+                request: (connection, head.correlation),
+                topic: topic.name.to_string(),
+                partition: asked.partition_index,
+                below: asked.offset,
+                is_answered: false,
+            }));
         }
+    }
+
+    /// A broker writes a frame, with its length.
+    pub fn on_frame(&mut self, connection: ConnectionId, frame: &[u8]) {
+        let request = frame.get(4..).and_then(<[u8]>::first_chunk).map(|id| (connection, i32::from_be_bytes(*id)));
+        self.asked.iter_mut().for_each(|asked| asked.is_answered |= Some(asked.request) == request);
+    }
+
+    /// The step is over: a request that was answered gives no right from here on.
+    pub fn settle(&mut self) {
+        self.asked.retain(|asked| !asked.is_answered);
     }
 
     /// Nobody can tell why a log begins there: it is damaged, or gone again.
@@ -75,13 +101,10 @@ impl LettingGo {
         }
     }
 
-    fn take_request(&mut self, moved: &Move<'_>, offset: Offset) -> bool {
-        let key = (moved.topic.to_owned(), moved.id.partition, offset);
-        let Some(times) = self.asked.remove(&key) else { return false };
-        if times > 1 {
-            self.asked.insert(key, times - 1);
-        }
-        true
+    fn take_request(&mut self, moved: &Move<'_>, below: Offset) -> bool {
+        let meant = (moved.topic, moved.id.partition, below);
+        let at = self.asked.iter().position(|asked| (asked.topic.as_str(), asked.partition, asked.below) == meant);
+        at.map(|at| self.asked.remove(at)).is_some()
     }
 }
 
@@ -106,3 +129,6 @@ impl Move<'_> {
         None
     }
 }
+
+#[cfg(test)]
+mod tests;
