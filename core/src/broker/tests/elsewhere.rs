@@ -2,8 +2,9 @@
 //! a replica that is not in sync gets its records.
 
 use kafka_wire::{
-    DescribeProducersRequest, DescribeProducersResponse, FetchRequest, FetchResponse, ListOffsetsRequest,
-    ListOffsetsResponse, ProduceResponse,
+    DescribeProducersRequest, DescribeProducersResponse, DescribeTopicPartitionsRequest,
+    DescribeTopicPartitionsResponse, FetchRequest, FetchResponse, ListOffsetsRequest, ListOffsetsResponse,
+    ProduceResponse,
     describe_producers_request::TopicRequest,
     fetch_request::{FetchPartition, FetchTopic},
     fetch_response::PartitionData,
@@ -70,6 +71,13 @@ fn broker(leader: i32, configs: &[MetadataRecord]) -> TestBroker {
     broker
 }
 
+fn elect(broker: &mut TestBroker, leader: BrokerId) {
+    let change = PartitionChangeRecord { topic_id: PARTITION.topic, partition_id: 0, leader, ..Default::default() };
+    let mut image = broker.topics.catalog.image().unwrap().clone();
+    image.apply(&MetadataRecord::PartitionChange(change), 100);
+    broker.turn(|topics, turn| topics.follow(turn, &image, 101, Some(1)));
+}
+
 /// A Fetch of a consumer, or of the replica that it says to be.
 fn fetch(broker: &mut TestBroker, version: i16, change: impl FnOnce(&mut FetchRequest, &mut FetchPartition)) -> Asked {
     let (mut request, mut topic, mut partition) =
@@ -125,11 +133,7 @@ fn who_does_not_lead_says_who_does() {
         let asked = fetch(&mut broker, version, |_, partition| partition.current_leader_epoch = epoch);
         assert_eq!(told(&asked).error_code, error, "version {version}, epoch {epoch}");
     }
-    let change =
-        PartitionChangeRecord { topic_id: PARTITION.topic, partition_id: 0, leader: BrokerId(3), ..Default::default() };
-    let mut image = broker.topics.catalog.image().unwrap().clone();
-    image.apply(&MetadataRecord::PartitionChange(change), 100);
-    broker.turn(|topics, turn| topics.follow(turn, &image, 101, Some(1)));
+    elect(&mut broker, BrokerId(3));
     for version in [15, 16] {
         let asked = fetch(&mut broker, version, |_, partition| partition.current_leader_epoch = 0);
         let (answer, told) = (asked.answer::<FetchResponse>(), told(&asked));
@@ -140,6 +144,18 @@ fn who_does_not_lead_says_who_does() {
             _ => assert_eq!((told.current_leader.leader_id, nodes), (3, vec![(3, Some("rack 3"))])),
         }
     }
+}
+
+/// As Apache Kafka 4.4 was seen to answer.
+#[test]
+fn a_partition_without_a_leader_is_described_without_an_error() {
+    let mut broker = broker(2, &[]);
+    elect(&mut broker, NO_LEADER);
+    let mut request = DescribeTopicPartitionsRequest::default();
+    request.response_partition_limit = 1;
+    let asked = broker.ask((Api::DescribeTopicPartitions, 0), &request, Topics::on_describe_topic_partitions);
+    let described = asked.answer::<DescribeTopicPartitionsResponse>().topics[0].partitions[0].clone();
+    assert_eq!((described.error_code, described.leader_id), (0, -1));
 }
 
 /// `kafka-transactions find-hanging --broker-id` asks a broker about all that it has.
@@ -220,7 +236,6 @@ fn replicate(broker: &mut TestBroker, high_watermark: Offset) {
     broker.commit();
 }
 
-/// KIP-207: the leader before it may have acknowledged the second batch.
 /// The error with which the end of the partition is told.
 fn latest(broker: &mut TestBroker, version: i16) -> i16 {
     let mut partition = ListOffsetsPartition::default();
@@ -236,15 +251,12 @@ fn latest(broker: &mut TestBroker, version: i16) -> i16 {
     asked.answer::<ListOffsetsResponse>().topics[0].partitions[0].error_code
 }
 
+/// KIP-207: the leader before it may have acknowledged the second batch.
 #[test]
 fn a_new_leader_does_not_say_that_there_is_no_record_before_it_knows() {
     let mut broker = broker(2, &[]);
     replicate(&mut broker, 2);
-    let change =
-        PartitionChangeRecord { topic_id: PARTITION.topic, partition_id: 0, leader: BrokerId(1), ..Default::default() };
-    let mut image = broker.topics.catalog.image().unwrap().clone();
-    image.apply(&MetadataRecord::PartitionChange(change), 100);
-    broker.turn(|topics, turn| topics.follow(turn, &image, 101, Some(1)));
+    elect(&mut broker, BrokerId(1));
     let search = |broker: &TestBroker, time| broker.topics.search(PARTITION, time, false);
     assert!(matches!(search(&broker, 2), Ok(TimestampSearch::Found { offset: 1, .. })));
     assert_eq!(search(&broker, 3).err(), Some(ErrorCode::OffsetNotAvailable));
