@@ -14,7 +14,7 @@ import type { Browser } from './drive/chromium.js';
 import { serve, type StaticServer } from './drive/server.js';
 import { sharedBrowser } from './drive/site.js';
 import type { Tab } from './drive/tab.js';
-import { openAll, WEIGHING, type Tally } from './page/strangers.js';
+import { OPEN_ALL, WEIGHING, type Tally } from './page/strangers.js';
 
 const FILES = 1_000;
 /** How long the world of each file goes on: half a minute for all of them, since two thirds are refused. */
@@ -61,7 +61,7 @@ describe.each(BROWSERS)('in %s', (browserName, start) => {
   test('a thousand mutated files are opened or refused with their line', async () => {
     const texts = Array.from({ length: FILES }, (_, seed) => mutated(SCENARIOS, seed).toString());
     const begun = Date.now();
-    const tally = await tab.look<Tally>(`return (${openAll})(ottla, ...of)`, [texts, BUDGET_MS]);
+    const tally = await tab.look<Tally>(`return (${OPEN_ALL})(ottla, ...of)`, [texts, BUDGET_MS]);
     console.log(`${browserName}: ${Date.now() - begun} ms,`, JSON.stringify(tally));
     expect(tally.problems).toEqual([]);
     expect(tally.opened + tally.refused).toBe(FILES);

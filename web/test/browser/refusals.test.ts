@@ -10,9 +10,9 @@ import { PAGE } from './drive/built.js';
 import { IS_FULL } from './drive/effort.js';
 import { eachTab } from './drive/site.js';
 import type { Tab } from './drive/tab.js';
-import { installFaults } from './page/faults.js';
+import { INSTALL_FAULTS } from './page/faults.js';
 import { PRELUDE } from './page/prelude.js';
-import { sweep, type Sweep, type Swept } from './page/sweep.js';
+import { SWEEP, type Sweep, type Swept } from './page/sweep.js';
 
 describe.each(BROWSERS)('in %s', (browserName, startBrowser) => {
   let tab: Tab;
@@ -31,11 +31,11 @@ describe.each(BROWSERS)('in %s', (browserName, startBrowser) => {
   ] as const)('$title', { timeout: 1_200_000 }, async ({ title, kind, slice }) => {
     let first: number | undefined = IS_FULL ? 1 : browserName.length;
     let runs = 0;
-    await tab.look(`globalThis.faults = (${installFaults})();`);
+    await tab.look(`globalThis.faults = (${INSTALL_FAULTS})();`);
     while (first !== undefined) {
       const asked: Sweep = { kind, first, step: IS_FULL ? 1 : slice, millis: 60_000 };
       const swept = await tab.look<Swept>(
-        `${PRELUDE} return withoutWorker(() => (${sweep})({ Cluster, faults, openBook }, of));`,
+        `${PRELUDE} return withoutWorker(() => (${SWEEP})({ Cluster, faults, openBook }, of));`,
         asked,
       );
       console.log(`${browserName}, ${title}:`, JSON.stringify(swept));
@@ -48,7 +48,7 @@ describe.each(BROWSERS)('in %s', (browserName, startBrowser) => {
 
   test('W01: far beyond the quota, where nothing can be written, a topic is deleted all the same', async () => {
     const found = await tab.look<object>(`${PRELUDE}
-      const faults = (${installFaults})();
+      const faults = (${INSTALL_FAULTS})();
       await Cluster.delete('overdrawn');
       const cluster = await withoutWorker(() => Cluster.start({ name: 'overdrawn' }));
       for (const name of ['t', 'large']) await cluster.createTopic({ name, partitions: 1 });
@@ -69,7 +69,7 @@ describe.each(BROWSERS)('in %s', (browserName, startBrowser) => {
 
   test('W01: a cluster starts by the room that it kept back, where others have taken all else', async () => {
     const found = await tab.look<object>(`${PRELUDE}
-      const faults = (${installFaults})();
+      const faults = (${INSTALL_FAULTS})();
       await Cluster.delete('crowded');
       const start = () => withoutWorker(() => Cluster.start({ name: 'crowded' }));
       let cluster = await start();

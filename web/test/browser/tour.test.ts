@@ -6,15 +6,53 @@ import { BROWSERS } from './drive/browsers.js';
 import { PAGE } from './drive/built.js';
 import { plainOnlyIn } from './drive/effort.js';
 import { serve, type StaticServer } from './drive/server.js';
+import type { Tab } from './drive/tab.js';
 
-/** For each step what is bold in it. */
-function bold(readme: string): string[][] {
+/** What is bold in it. */
+type Step = string[];
+
+function bold(readme: string): Step[] {
   const text = readFileSync(new URL(`../../../${readme}`, import.meta.url), 'utf8');
   const [, tour] = /\n## [^\n]*(?:tour|导览)\n(.*?)\n!\[/s.exec(text)!;
   return tour!
     .split(/\n\d\. /)
     .slice(1)
     .map(step => [...step.matchAll(/\*\*(.+?)\*\*/g)].map(found => found[1]!));
+}
+
+/** Records are written, their leader is killed, and it comes back. */
+async function outliveLeader(tab: Tab, language: string, steps: [Step, Step, Step]): Promise<void> {
+  const [[cluster, write], [kill], [why, again]] = steps;
+  await tab.click('.screens a', cluster);
+  for (let record = 0; record < 6; record++) await tab.click('main button', write);
+  const replicas = (what: string, body: string, of?: unknown) =>
+    tab.until<string>(
+      what,
+      `const on = [...root.querySelectorAll('[data-partition="0"] [data-replica]')]; ${body}`,
+      of,
+    );
+  const hasBoth = `.every(one => /2\\D+2/.test(one.querySelector('.quiet-words').textContent))`;
+  const first = await replicas(
+    'two records of orders-0 on three brokers',
+    `return on.length === 3 && on${hasBoth} && on.find(one => one.dataset.replica === 'leader').dataset.broker;`,
+  );
+  await tab.screenshot(`tour-written-${language}`);
+
+  await tab.click(`#member-${first} button`, kill);
+  await replicas(
+    'another leader with both records',
+    `const leads = on.filter(one => one.dataset.replica === 'leader' && one.dataset.broker !== of);
+       return leads.length === 1 && leads${hasBoth};`,
+    first,
+  );
+  await tab.click('[data-partition="0"] button', why);
+  await tab.has('#why [data-cause=out] [data-cause=down]', `Broker ${first}`);
+  await tab.screenshot(`tour-killed-${language}`);
+  await tab.click(`#member-${first} button`, again);
+  await replicas(
+    'all of them in sync',
+    `return on.every(one => /leader|in-sync/.test(one.dataset.replica)) && on${hasBoth}`,
+  );
 }
 
 describe.each(BROWSERS)('in %s', (_, start) => {
@@ -29,15 +67,9 @@ describe.each(BROWSERS)('in %s', (_, start) => {
       ['README.zh-CN.md', 'zh-Hans'],
     ]),
   )('%s', async (readme, language) => {
-    const [
-      [make, create],
-      [cluster, write],
-      [kill],
-      [why, again],
-      [messages, bytes],
-      [lab, open, run, copy],
-      [lessons],
-    ] = bold(readme) as [string[], string[], string[], string[], string[], string[], string[]];
+    const [[make, create], second, third, fourth, [messages, bytes], [lab, open, run, copy], [lessons]] = bold(
+      readme,
+    ) as [Step, Step, Step, Step, Step, Step, Step];
     // Of its own: a first visitor finds no topic.
     const browser = await start();
     const tab = await browser.tab();
@@ -50,36 +82,7 @@ describe.each(BROWSERS)('in %s', (_, start) => {
     await tab.click('main button', create);
     await tab.has('#topic-title', 'orders');
 
-    await tab.click('.screens a', cluster);
-    for (let record = 0; record < 6; record++) await tab.click('main button', write);
-    const replicas = (what: string, body: string, of?: unknown) =>
-      tab.until<string>(
-        what,
-        `const on = [...root.querySelectorAll('[data-partition="0"] [data-replica]')]; ${body}`,
-        of,
-      );
-    const hasBoth = `.every(one => /2\\D+2/.test(one.querySelector('.quiet-words').textContent))`;
-    const first = await replicas(
-      'two records of orders-0 on three brokers',
-      `return on.length === 3 && on${hasBoth} && on.find(one => one.dataset.replica === 'leader').dataset.broker;`,
-    );
-    await tab.screenshot(`tour-written-${language}`);
-
-    await tab.click(`#member-${first} button`, kill);
-    await replicas(
-      'another leader with both records',
-      `const leads = on.filter(one => one.dataset.replica === 'leader' && one.dataset.broker !== of);
-       return leads.length === 1 && leads${hasBoth};`,
-      first,
-    );
-    await tab.click('[data-partition="0"] button', why);
-    await tab.has('#why [data-cause=out] [data-cause=down]', `Broker ${first}`);
-    await tab.screenshot(`tour-killed-${language}`);
-    await tab.click(`#member-${first} button`, again);
-    await replicas(
-      'all of them in sync',
-      `return on.every(one => /leader|in-sync/.test(one.dataset.replica)) && on${hasBoth}`,
-    );
+    await outliveLeader(tab, language, [second, third, fourth]);
 
     await tab.click('.screens a', messages);
     await tab.click('.record-table tbody tr');

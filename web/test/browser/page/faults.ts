@@ -1,8 +1,10 @@
 /**
  * What IndexedDB refuses, told from outside: in a page, or before a Worker's own script.
  *
- * The function goes over as its own text, so it stands on nothing outside itself.
+ * The functions go over as their own text, so they stand on nothing outside this file.
  */
+
+import { together } from './together.js';
 
 /**
  * - `abort`: the `at`th request aborts its transaction. Once.
@@ -25,13 +27,16 @@ export interface Faults {
   readonly durabilities: string[];
 }
 
-export function installFaults(): Faults {
-  const NAME_BYTES = 100;
+export const INSTALL_FAULTS = together(installFaults, countRoom, refuseReading, loseDatabases);
+
+/** Whether this is the call that is to be refused. */
+type IsDue = (kind: FaultKind, call: string) => boolean;
+
+function installFaults(): Faults {
   let armed: { kind: FaultKind; left: number } | undefined;
   /** Bytes there is room for in all databases, once the quota is reached. */
   let room: number | undefined;
-  const held = new Map<string, { key: IDBValidKey; bytes: number }>();
-  const undo = new WeakMap<IDBTransaction, (() => void)[]>();
+  const held = countRoom();
   const faults: Faults = {
     hit: undefined,
     arm(kind, at) {
@@ -45,13 +50,54 @@ export function installFaults(): Faults {
     durabilities: [],
   };
 
-  const used = () => [...held.values()].reduce((sum, { bytes }) => sum + bytes, 0);
-  const isDue = (kind: FaultKind, call: string) => {
+  const isDue: IsDue = (kind, call) => {
     if (armed?.kind !== kind || --armed.left > 0) return false;
     armed = undefined;
     faults.hit = call;
     return true;
   };
+  const outOfRoom = ({ transaction }: IDBObjectStore) => {
+    const error = new DOMException('as a test wants it', 'QuotaExceededError');
+    Object.defineProperty(transaction, 'error', { value: error, configurable: true });
+    transaction.abort();
+  };
+
+  const methods = IDBObjectStore.prototype;
+  const put = methods.put;
+  methods.put = function (value: unknown, key?: IDBValidKey) {
+    if (isDue('quota', 'put')) room = held.used();
+    if (isDue('overdrawn', 'put')) room = held.used() / 2;
+    const request = put.call(this, value, key);
+    held.put(this, key!, value);
+    if (isDue('abort', 'put')) this.transaction.abort();
+    else if (room !== undefined && held.used() > room) outOfRoom(this);
+    const told = faults.onWrite;
+    faults.onWrite = undefined;
+    told?.();
+    return request;
+  };
+  const remove = methods.delete;
+  methods.delete = function (which: IDBValidKey | IDBKeyRange) {
+    const request = remove.call(this, which);
+    held.remove(this, which);
+    if (isDue('abort', 'delete')) this.transaction.abort();
+    return request;
+  };
+  const drop = IDBFactory.prototype.deleteDatabase;
+  IDBFactory.prototype.deleteDatabase = function (name) {
+    held.drop(name);
+    return drop.call(this, name);
+  };
+  refuseReading(isDue);
+  loseDatabases(isDue, faults.durabilities);
+  return faults;
+}
+
+/** The bytes that all databases hold. What a transaction did that aborts is taken back. */
+function countRoom() {
+  const NAME_BYTES = 100;
+  const held = new Map<string, { key: IDBValidKey; bytes: number }>();
+  const undo = new WeakMap<IDBTransaction, (() => void)[]>();
   const place = (store: IDBObjectStore, key: IDBValidKey) =>
     [store.transaction.db.name, store.name, JSON.stringify(key)].join(' ');
   const set = (store: IDBObjectStore, at: string, now: { key: IDBValidKey; bytes: number } | undefined) => {
@@ -71,37 +117,25 @@ export function installFaults(): Faults {
     }
     undone.push(() => set(before));
   };
-  const outOfRoom = ({ transaction }: IDBObjectStore) => {
-    const error = new DOMException('as a test wants it', 'QuotaExceededError');
-    Object.defineProperty(transaction, 'error', { value: error, configurable: true });
-    transaction.abort();
+  return {
+    used: () => [...held.values()].reduce((sum, { bytes }) => sum + bytes, 0),
+    put(store: IDBObjectStore, key: IDBValidKey, value: unknown) {
+      set(store, place(store, key), { key, bytes: value instanceof Uint8Array ? value.length : NAME_BYTES });
+    },
+    remove(store: IDBObjectStore, which: IDBValidKey | IDBKeyRange) {
+      const isMeant = (key: IDBValidKey) =>
+        which instanceof IDBKeyRange ? which.includes(key) : indexedDB.cmp(which, key) === 0;
+      const prefix = `${store.transaction.db.name} ${store.name} `;
+      for (const [at, { key }] of held) if (at.startsWith(prefix) && isMeant(key)) set(store, at, undefined);
+    },
+    drop(database: string) {
+      for (const at of held.keys()) if (at.startsWith(`${database} `)) held.delete(at);
+    },
   };
+}
 
+function refuseReading(isDue: IsDue): void {
   const methods = IDBObjectStore.prototype;
-  const put = methods.put;
-  methods.put = function (value: unknown, key?: IDBValidKey) {
-    const bytes = value instanceof Uint8Array ? value.length : NAME_BYTES;
-    if (isDue('quota', 'put')) room = used();
-    if (isDue('overdrawn', 'put')) room = used() / 2;
-    const request = put.call(this, value, key);
-    set(this, place(this, key!), { key: key!, bytes });
-    if (isDue('abort', 'put')) this.transaction.abort();
-    else if (room !== undefined && used() > room) outOfRoom(this);
-    const told = faults.onWrite;
-    faults.onWrite = undefined;
-    told?.();
-    return request;
-  };
-  const remove = methods.delete;
-  methods.delete = function (which: IDBValidKey | IDBKeyRange) {
-    const request = remove.call(this, which);
-    const isMeant = (key: IDBValidKey) =>
-      which instanceof IDBKeyRange ? which.includes(key) : indexedDB.cmp(which, key) === 0;
-    const prefix = `${this.transaction.db.name} ${this.name} `;
-    for (const [at, { key }] of held) if (at.startsWith(prefix) && isMeant(key)) set(this, at, undefined);
-    if (isDue('abort', 'delete')) this.transaction.abort();
-    return request;
-  };
   for (const name of ['getAll', 'getAllKeys', 'openCursor', 'openKeyCursor'] as const) {
     const ask = methods[name] as (this: IDBObjectStore, ...given: unknown[]) => IDBRequest;
     (methods[name] as unknown) = function (this: IDBObjectStore, ...given: unknown[]) {
@@ -110,6 +144,9 @@ export function installFaults(): Faults {
       return request;
     };
   }
+}
+
+function loseDatabases(isDue: IsDue, durabilities: string[]): void {
   const begin = IDBDatabase.prototype.transaction;
   IDBDatabase.prototype.transaction = function (stores, mode, options) {
     if (isDue('lost', `transaction ${mode}`)) {
@@ -117,7 +154,7 @@ export function installFaults(): Faults {
       throw new DOMException('as a test wants it', 'InvalidStateError');
     }
     const transaction = begin.call(this, stores, mode, options);
-    if (mode === 'readwrite') faults.durabilities.push(transaction.durability);
+    if (mode === 'readwrite') durabilities.push(transaction.durability);
     return transaction;
   };
   const open = IDBFactory.prototype.open;
@@ -125,10 +162,4 @@ export function installFaults(): Faults {
     if (isDue('lost', 'open')) throw new DOMException('as a test wants it', 'UnknownError');
     return open.call(this, name, version);
   };
-  const drop = IDBFactory.prototype.deleteDatabase;
-  IDBFactory.prototype.deleteDatabase = function (name) {
-    for (const at of held.keys()) if (at.startsWith(`${name} `)) held.delete(at);
-    return drop.call(this, name);
-  };
-  return faults;
 }

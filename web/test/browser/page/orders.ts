@@ -3,7 +3,7 @@
  * test's code in the page calls. Functions go over as their own text.
  */
 
-import { installFaults, type FaultKind, type Faults } from './faults.js';
+import { INSTALL_FAULTS, type FaultKind, type Faults } from './faults.js';
 
 export type Order = { arm: [FaultKind, number] } | { disarm: true } | { panic: true } | { tell: true };
 export interface Told {
@@ -51,7 +51,7 @@ function takeOrders(faults: Faults): void {
  */
 export const IN_WORKER = `
   if (name === 'ottla broker') throw new Error('only one Worker here');
-  (${takeOrders})((${installFaults})());`;
+  (${takeOrders})((${INSTALL_FAULTS})());`;
 
 /** `order(…)` for a test's code in the page: gives what the Worker tells once the order is carried out. */
 export const ORDER = `

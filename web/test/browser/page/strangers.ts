@@ -1,5 +1,7 @@
 /** Texts of strangers for the Lab's engine, one after the other: what a test's code in the page calls, as its own text. */
 
+import { together } from './together.js';
+
 export interface Tally {
   opened: number;
   refused: number;
@@ -24,11 +26,13 @@ interface Answer {
   memoryBytes?: number;
 }
 
+export const OPEN_ALL = together(openAll, engineOf);
+
 /**
  * Opens each text in one engine and lets its world go on for `budgetMs`. The page itself takes a fresh Worker for each, which
  * does the same and takes minutes.
  */
-export async function openAll({ Lab }: Labs, texts: string[], budgetMs: number): Promise<Tally> {
+async function openAll({ Lab }: Labs, texts: string[], budgetMs: number): Promise<Tally> {
   const engine = await engineOf(() => Lab.open('ottla 1\n'));
   const waiting = new Map<number, (answer: Answer) => void>();
   let ended = '';
@@ -88,20 +92,21 @@ export async function openAll({ Lab }: Labs, texts: string[], budgetMs: number):
     engine.postMessage('weigh');
   });
   return tally;
+}
 
-  async function engineOf(open: () => Promise<unknown>): Promise<Worker> {
-    const { Worker } = globalThis;
-    let engine: Worker | undefined;
-    globalThis.Worker = class extends Worker {
-      constructor(...how: ConstructorParameters<typeof Worker>) {
-        super(...how);
-        engine = this;
-      }
-    };
-    await open();
-    globalThis.Worker = Worker;
-    return engine!;
-  }
+/** The Worker that `open` starts. */
+async function engineOf(open: () => Promise<unknown>): Promise<Worker> {
+  const { Worker } = globalThis;
+  let engine: Worker | undefined;
+  globalThis.Worker = class extends Worker {
+    constructor(...how: ConstructorParameters<typeof Worker>) {
+      super(...how);
+      engine = this;
+    }
+  };
+  await open();
+  globalThis.Worker = Worker;
+  return engine!;
 }
 
 function weighModule(): void {

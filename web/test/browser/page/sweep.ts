@@ -1,11 +1,12 @@
 /**
  * One workload, again and again, with one storage call refused in each: the first, the second, and so on until there
- * is none so late. The function goes over as its own text, so it stands on nothing outside itself.
+ * is none so late. All of it goes over as its own text, so it stands on nothing outside this file.
  */
 
 import type { Cluster, OttlaError } from '../../../src/public/index.js';
 import type { Book } from './book.js';
 import type { FaultKind, Faults } from './faults.js';
+import { together } from './together.js';
 
 export interface Sweep {
   kind: FaultKind;
@@ -34,36 +35,56 @@ interface Tools {
   openBook(): Book;
 }
 
-export async function sweep(
-  { Cluster, faults, openBook }: Tools,
-  { kind, first, step, millis }: Sweep,
-): Promise<Swept> {
+async function sweep(tools: Tools, { kind, first, step, millis }: Sweep): Promise<Swept> {
+  const { Cluster, faults } = tools;
   const name = `sweep-${kind}`;
-  const PATIENCE = 20_000;
   const swept: Swept = { runs: 0, next: undefined, told: {}, refused: {}, problems: [] };
-  /** The run's number: which call is refused in it. */
-  let number = first;
-  let cluster: Cluster | undefined;
-  let book: Book;
+  const end = performance.now() + millis;
+  for (let number = first; ; number += step) {
+    if (performance.now() > end) {
+      swept.next = number;
+      break;
+    }
+    await new Run(tools, swept, name, number).refusing(kind);
+    const { hit } = faults;
+    faults.disarm();
+    if (hit === undefined) break;
+    swept.runs++;
+  }
+  await Cluster.delete(name);
+  return swept;
+}
+
+/** The workload, once. */
+class Run {
+  #cluster!: Cluster;
+  readonly #book: Book;
   /** What was acknowledged beside records: each gives what is wrong with it, in words. */
-  let promised: ((cluster: Cluster) => Promise<string | false>)[] = [];
+  readonly #promised: ((cluster: Cluster) => Promise<string | false>)[] = [];
 
-  const count = (counts: Record<string, number>, what: string) => (counts[what] = (counts[what] ?? 0) + 1);
-  const rest = (millis: number) => new Promise(resolve => setTimeout(resolve, millis));
-  const fail = (words: string) => swept.problems.push(`${number} (${faults.hit}) ${words}`);
-  const ask = <T>(promise: Promise<T>) =>
-    promise.catch((error: OttlaError) => {
-      count(swept.refused, error.code);
-      if (!error.detail) fail(`${error.code} without a word`);
-      return undefined;
-    });
-  const done = (promise: Promise<unknown>) => ask(promise.then(() => true));
+  /** `number`: which call is refused in it. */
+  constructor(
+    private readonly tools: Tools,
+    private readonly swept: Swept,
+    private readonly name: string,
+    private readonly number: number,
+  ) {
+    this.#book = tools.openBook();
+  }
 
-  async function prepare(): Promise<Cluster> {
-    await Cluster.delete(name);
+  async refusing(kind: FaultKind): Promise<void> {
+    await this.#run(kind).catch(error => this.#fail(String(error)));
+    // There is none where it could not even be prepared.
+    this.#cluster?.kill();
+    await this.#cluster?.closed;
+  }
+
+  async #prepare(): Promise<Cluster> {
+    const { tools, name } = this;
+    await tools.Cluster.delete(name);
     // Each refusal is met by one broker, whose own topics make the room: what a metadata quorum does about it is told
     // by the worlds.
-    const fresh = await Cluster.start({ name, brokers: 1 });
+    const fresh = await tools.Cluster.start({ name, brokers: 1 });
     await fresh.createTopic({ name: 'ballast', configs: { 'segment.bytes': '100000' } });
     const timestamp = Date.now() - 3_600_000;
     for (let batch = 0; batch < 8; batch++)
@@ -74,106 +95,121 @@ export async function sweep(
   }
 
   /** Makes room the way the page says it, and waits until records are taken again. */
-  async function mend(): Promise<void> {
-    const { state, why } = await cluster!.status();
+  async #mend(): Promise<void> {
+    const PATIENCE = 20_000;
+    const { state, why } = await this.#cluster.status();
     if (state === 'online') return;
-    count(swept.told, `${state}: ${why}`);
-    if (number % 2) await ask(cluster!.deleteTopic('ballast'));
-    else await ask(cluster!.alterConfigs('ballast', { 'retention.ms': '1000' }));
+    count(this.swept.told, `${state}: ${why}`);
+    if (this.number % 2) await this.#ask(this.#cluster.deleteTopic('ballast'));
+    else await this.#ask(this.#cluster.alterConfigs('ballast', { 'retention.ms': '1000' }));
     const end = performance.now() + PATIENCE;
-    while ((await cluster!.status()).state !== 'online') {
-      if (performance.now() > end) throw new Error(`it stays ${JSON.stringify(await cluster!.status())}`);
+    while ((await this.#cluster.status()).state !== 'online') {
+      if (performance.now() > end) throw new Error(`it stays ${JSON.stringify(await this.#cluster.status())}`);
       await rest(5);
     }
   }
 
   /** What was asked, with storage mended as soon as it is seen to be refused. */
-  async function mending<T>(asked: Promise<T>): Promise<T> {
+  async #mending<T>(asked: Promise<T>): Promise<T> {
     let isOver = false;
     const over = asked.finally(() => (isOver = true));
     over.catch(() => {});
     while (!isOver) {
-      await mend();
+      await this.#mend();
       await Promise.race([rest(5), over.catch(() => {})]);
     }
     return over;
   }
 
-  async function start(): Promise<Cluster> {
-    return (await ask(Cluster.start({ name }))) ?? (await Cluster.start({ name }));
+  async #start(): Promise<Cluster> {
+    const start = () => this.tools.Cluster.start({ name: this.name });
+    return (await this.#ask(start())) ?? (await start());
   }
 
-  async function hasTopic(topic: string): Promise<boolean> {
-    return (await cluster!.topics()).some(({ name }) => name === topic);
+  async #hasTopic(topic: string): Promise<boolean> {
+    return (await this.#cluster.topics()).some(({ name }) => name === topic);
   }
 
-  const sendAll = (records: number) =>
-    mending(Promise.all([0, 1, 2].map(partition => ask(book.send(cluster!, partition, records)))));
+  async #sendAll(records: number): Promise<void> {
+    await this.#mending(
+      Promise.all([0, 1, 2].map(partition => this.#ask(this.#book.send(this.#cluster, partition, records)))),
+    );
+  }
 
-  async function verify(when: string): Promise<void> {
-    for (const [partition, offset, , found] of await mending(book.missing(cluster!)))
-      fail(`${when}: partition ${partition} has ${found} at ${offset}`);
-    for (const broken of promised) {
-      const words = await mending(broken(cluster!));
-      if (words) fail(`${when}: ${words}`);
+  async #verify(when: string): Promise<void> {
+    for (const [partition, offset, , found] of await this.#mending(this.#book.missing(this.#cluster)))
+      this.#fail(`${when}: partition ${partition} has ${found} at ${offset}`);
+    for (const broken of this.#promised) {
+      const words = await this.#mending(broken(this.#cluster));
+      if (words) this.#fail(`${when}: ${words}`);
     }
   }
 
-  async function change(): Promise<void> {
-    if (await mending(done(cluster!.deleteRecords('t', 0, 6n))))
-      promised.push(async now => (await now.offset('t', 0, 'earliest'))!.offset < 6n && 'deleted records came back');
-    book.forget(0, 6n);
-    if (await mending(done(cluster!.alterConfigs('t', { 'max.message.bytes': '90000' }))))
-      promised.push(async now => {
+  async #change(): Promise<void> {
+    if (await this.#mending(this.#done(this.#cluster.deleteRecords('t', 0, 6n))))
+      this.#promised.push(
+        async now => (await now.offset('t', 0, 'earliest'))!.offset < 6n && 'deleted records came back',
+      );
+    this.#book.forget(0, 6n);
+    if (await this.#mending(this.#done(this.#cluster.alterConfigs('t', { 'max.message.bytes': '90000' }))))
+      this.#promised.push(async now => {
         const value = (await now.configs('t')).find(({ name }) => name === 'max.message.bytes')?.value;
         return value !== '90000' && `max.message.bytes is ${value}`;
       });
-    if (await mending(done(cluster!.deleteTopic('other'))))
-      promised.push(async () => (await hasTopic('other')) && 'a deleted topic came back');
+    if (await this.#mending(this.#done(this.#cluster.deleteTopic('other'))))
+      this.#promised.push(async () => (await this.#hasTopic('other')) && 'a deleted topic came back');
   }
 
-  async function run(): Promise<void> {
-    cluster = await prepare();
-    [book, promised] = [openBook(), []];
-    faults.arm(kind, number);
+  async #run(kind: FaultKind): Promise<void> {
+    this.#cluster = await this.#prepare();
+    this.tools.faults.arm(kind, this.number);
     const topic = { name: 't', partitions: 3, configs: { 'segment.bytes': '2000' } };
-    while (!(await hasTopic('t'))) await mending(ask(cluster.createTopic(topic)));
-    for (let round = 0; round < 4; round++) await sendAll(4);
-    await change();
-    await sendAll(2);
-    await verify('before the stop');
-    await cluster.stop();
+    while (!(await this.#hasTopic('t'))) await this.#mending(this.#ask(this.#cluster.createTopic(topic)));
+    for (let round = 0; round < 4; round++) await this.#sendAll(4);
+    await this.#change();
+    await this.#sendAll(2);
+    await this.#verify('before the stop');
+    await this.#cluster.stop();
 
-    cluster = await start();
-    await verify('after the stop');
-    const taken = book.acknowledged.map(({ size }) => size);
-    await sendAll(2);
-    await mend();
-    await sendAll(2);
-    if (book.acknowledged.some(({ size }, partition) => size < taken[partition]! + 2))
-      fail('no records are taken again');
-    cluster.kill();
-    await cluster.closed;
+    this.#cluster = await this.#start();
+    await this.#verify('after the stop');
+    const taken = this.#book.acknowledged.map(({ size }) => size);
+    await this.#sendAll(2);
+    await this.#mend();
+    await this.#sendAll(2);
+    if (this.#book.acknowledged.some(({ size }, partition) => size < taken[partition]! + 2))
+      this.#fail('no records are taken again');
+    this.#cluster.kill();
+    await this.#cluster.closed;
 
-    cluster = await start();
-    await verify('after a kill');
-    await cluster.stop();
+    this.#cluster = await this.#start();
+    await this.#verify('after a kill');
+    await this.#cluster.stop();
   }
 
-  const end = performance.now() + millis;
-  for (; ; number += step) {
-    if (performance.now() > end) {
-      swept.next = number;
-      break;
-    }
-    await run().catch(error => fail(String(error)));
-    cluster?.kill();
-    await cluster?.closed;
-    const { hit } = faults;
-    faults.disarm();
-    if (hit === undefined) break;
-    swept.runs++;
+  #fail(words: string): void {
+    this.swept.problems.push(`${this.number} (${this.tools.faults.hit}) ${words}`);
   }
-  await Cluster.delete(name);
-  return swept;
+
+  #ask<T>(promise: Promise<T>): Promise<T | undefined> {
+    return promise.catch((error: OttlaError) => {
+      count(this.swept.refused, error.code);
+      if (!error.detail) this.#fail(`${error.code} without a word`);
+      return undefined;
+    });
+  }
+
+  #done(promise: Promise<unknown>): Promise<true | undefined> {
+    return this.#ask(promise.then(() => true as const));
+  }
 }
+
+function count(counts: Record<string, number>, what: string): void {
+  counts[what] = (counts[what] ?? 0) + 1;
+}
+
+function rest(millis: number): Promise<void> {
+  return new Promise(resolve => setTimeout(resolve, millis));
+}
+
+export const SWEEP = together(sweep, Run, count, rest);
