@@ -81,7 +81,7 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
     expect(found).toEqual({ had: ['a', 'b', 'b', 'c'], wrong: 'INVALID_CONFIG', after: 'closed' });
   });
 
-  test('who disconnects in the middle of a loop commits what it has read, and no more', async () => {
+  test('who disconnects in the middle of a loop commits what it has read, and no more; commits and deletes by hand', async () => {
     const found = await tab.look(`${OPEN}
       await producer.send({ topic: 't', messages: ['a', 'b', 'c', 'd'].map(value => ({ value, partition: 0 })) });
       const consumer = kafka.consumer({ groupId: 'g' });
@@ -92,9 +92,33 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
         if (had.length === 2) await consumer.disconnect();
       }
       const [{ offset }] = await admin.fetchOffsets({ groupId: 'g', partitions: [{ topic: 't', partition: 0 }] });
+      const place = { topic: 't', partition: 0 };
+      const next = kafka.consumer({ groupId: 'g', config: { 'enable.auto.commit': 'false' } });
+      await next.assign([place]);
+      for await (const { message } of next) if (text(message.value) === 'd') break;
+      const byHand = [];
+      for (const offsets of [[{ ...place, offset: 2n, metadata: 'so far' }], undefined]) {
+        await next.commitOffsets(offsets);
+        const [kept] = await admin.fetchOffsets({ groupId: 'g', partitions: [place] });
+        byHand.push([Number(kept.offset), kept.metadata ?? '']);
+      }
+      await next.disconnect();
+      await admin.createTopics({ topics: [{ name: 'stays' }, { name: 'u' }] });
+      await admin.deleteTopics({ topics: ['t', 'u'] });
+      const left = (await admin.listTopics()).filter(name => !name.startsWith('__'));
+      const again = await refusal(admin.deleteTopics({ topics: ['t'] }));
       await cluster.stop();
-      return { had, committed: Number(offset) };`);
-    expect(found).toEqual({ had: ['a', 'b'], committed: 1 });
+      return { had, committed: Number(offset), byHand, left, again };`);
+    expect(found).toEqual({
+      had: ['a', 'b'],
+      committed: 1,
+      byHand: [
+        [2, 'so far'],
+        [3, ''],
+      ],
+      left: ['stays'],
+      again: 'UNKNOWN_TOPIC_OR_PARTITION',
+    });
   });
 
   test('flush and disconnect wait for what was sent just before them', async () => {

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { BROWSERS } from './drive/browsers.js';
 import { PAGE } from './drive/built.js';
+import type { Chromium } from './drive/chromium.js';
 import { oneTab, type Site } from './drive/site.js';
 import type { Tab } from './drive/tab.js';
 
@@ -28,7 +29,16 @@ const PRODUCE = `
     await cluster.produce({ topic: of, partition: at % 3, compression: ['none', 'gzip', 'lz4', 'snappy'][at % 4],
       records: [{ key: 'k' + at, value: 'v'.repeat(at * 50), headers: [['h', 'x']] }, { key: null, value: null }] });`;
 
-describe.each(BROWSERS)('in %s', (_, start) => {
+/** The bytes that the Storage screen shows behind these words. */
+const SHOWN = `
+  const shown = words => {
+    const fact = [...root.querySelectorAll('.storage dt')].find(e => e.innerText === words).nextElementSibling;
+    const [figure, unit] = fact.innerText.split(' ');
+    return figure * 1000 ** ['B', 'kB', 'MB', 'GB'].indexOf(unit);
+  };
+  const now = [shown('Stored'), shown('This site uses')];`;
+
+describe.each(BROWSERS)('in %s', (browserName, start) => {
   let site: Site;
   let tab: Tab;
 
@@ -41,6 +51,37 @@ describe.each(BROWSERS)('in %s', (_, start) => {
   async function open(opened: Tab): Promise<void> {
     await opened.open(`${site.origin}/`);
     await opened.has('.cluster-state', 'Cluster running');
+  }
+
+  // The first: what others have deleted would make room meanwhile.
+  test('the page says how much is stored, and whether the browser keeps it', async () => {
+    await tab.show('storage');
+    await tab.has('#persisted', 'No, may be evicted');
+    const before = await tab.until<number[]>('what is used', `${SHOWN} return now;`);
+    // Chance, which no browser can compress.
+    await tab.look(`
+      await ottla.cluster.createTopic({ name: 'large', partitions: 1 });
+      const records = Array.from({ length: 10 }, () => ({ value: crypto.getRandomValues(new Uint8Array(50_000)) }));
+      await ottla.cluster.produce({ topic: 'large', partition: 0, records });`);
+    const hasGrown = `${SHOWN} return now.every((bytes, at) => bytes > of[at] + 400_000);`;
+    // Firefox asks its user, in a bar that no driver reaches.
+    if (browserName === 'chromium') await askToKeep();
+    await tab.until('more to be used', hasGrown, before);
+  });
+
+  async function askToKeep(): Promise<void> {
+    const tools = await (site.browser as Chromium).tools();
+    const permission = { name: 'persistent-storage' };
+    const answer = (setting: 'denied' | 'granted') =>
+      tools.send('Browser.setPermission', { permission, setting, origin: site.origin });
+    // Left to itself it goes by how much was clicked on this host before.
+    await answer('denied');
+    await tab.click('.storage button', 'Ask to keep it');
+    await tab.has('.notice', 'did not agree');
+    expect(await tab.text('#persisted')).toBe('No, may be evicted');
+    await answer('granted');
+    await tab.has('#persisted', 'Yes, until you delete it');
+    expect(await tab.text('.storage')).not.toContain('Ask to keep it');
   }
 
   test('a killed worker loses nothing that was acknowledged', async () => {
