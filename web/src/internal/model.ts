@@ -90,7 +90,7 @@ interface Peers {
 }
 
 export const REQUESTS_KEPT = 40;
-export const EVENTS_KEPT = 200;
+const EVENTS_KEPT = 200;
 /** What is kept of a request's past, of which a Produce has a batch for each partition. */
 const PAST_KEPT = 6;
 const PAST = new Set(['RequestReceived', 'BatchAppended', 'RequestParked', 'ResponseSent']);

@@ -16,7 +16,7 @@ const FLUSH_EVERY = 250;
 const WAITING_MAX = 240;
 
 /** The partition of each kind of movement. */
-export const POINTER_PARTITIONS = { pointer: 0, touch: 1, focus: 2 } as const;
+const POINTER_PARTITIONS = { pointer: 0, touch: 1, focus: 2 } as const;
 export type MovementKind = keyof typeof POINTER_PARTITIONS;
 
 export interface Movement {

@@ -6,7 +6,7 @@
 
 import type { Ended } from '../public/types.js';
 
-export const CALLS = [
+const CALLS = [
   'load',
   'compiled',
   'start',

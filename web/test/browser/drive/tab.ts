@@ -11,7 +11,7 @@ import { fileURLToPath } from 'node:url';
 import type { ScreenId } from '../../../src/internal/screen/screens.js';
 import { IS_PLAIN } from './effort.js';
 
-export const SCREENSHOTS = fileURLToPath(new URL('../screenshots/', import.meta.url));
+const SCREENSHOTS = fileURLToPath(new URL('../screenshots/', import.meta.url));
 /** Only what never comes is waited for so long: two browsers and a compiler may share two cores. */
 const PATIENCE = 60_000;
 const LOOK_EVERY = 50;

@@ -15,7 +15,7 @@ const LOOK_EVERY_WITH_MEMBERS = 1_000;
 /** Clients try for half a minute before they fail: that nobody answers is said sooner. */
 const LATE = 5_000;
 /** The group that the page's own members are in. */
-export const OWN_GROUP = 'readers';
+const OWN_GROUP = 'readers';
 export const MEMBERS_MAX = 5;
 /** Groups and clients name themselves, by any text of up to 32 KiB: so much of it is shown. */
 export const NAME_MAX = 200;
