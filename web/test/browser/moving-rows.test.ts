@@ -115,6 +115,31 @@ test('a group’s last record keeps the focus when the group takes up another to
   await expectFocus(link);
 });
 
+test('the focus stays by a group whose controls go, and goes to no other group with it', async () => {
+  const become = (groups: string) =>
+    tab.look(`
+      const { client } = page.cluster;
+      const busy = (globalThis.busy ??= client.groups[0]);
+      const idle = { ...busy, members: [] };
+      client.groups = [${groups}, { ...idle, id: 'next' }];
+      await root.querySelector('ottla-group-card').grouping.look();`);
+  await go('#live/groups');
+  await tab.has('.group');
+  // Both are only there while it has no members.
+  for (const control of ['.danger', '.reset select']) {
+    await become('idle');
+    await tab.look(`root.querySelector('.reset').open = true`);
+    await focus(`.group:first-of-type ${control}`);
+    await tab.driver.press('Shift');
+    await become('busy');
+    await isGone(`.group:first-of-type ${control}`);
+    await expectFocus('.group:first-of-type h3');
+  }
+  await become('...[]');
+  await isGone('.group:nth-of-type(2)');
+  await expectFocus('#screen-title');
+});
+
 test('a config that goes with its value hands neither its button nor what was typed to the next', async () => {
   await tab.look(`
     const set = new Set(['preallocate', 'index.interval.bytes']);
@@ -129,6 +154,27 @@ test('a config that goes with its value hands neither its button nor what was ty
   await isGone('[name=preallocate]');
   const next = `const e = root.querySelector('.entry'); return [e.matches(':focus-within'), e.querySelector('input').value]`;
   expect(await tab.look(next)).toEqual([false, '1']);
+  await expectFocus('#screen-title');
+});
+
+test('the focus stays by a config that is saved, and by one that is back at its default', async () => {
+  await tab.look(`
+    let entry = { name: 'retention.ms', value: '1', source: 'DYNAMIC_TOPIC_CONFIG' };
+    page.cluster.configs = async () => [entry];
+    page.cluster.alterConfigs = async (_, { [entry.name]: value }) => {
+      entry = value === null ? { ...entry, value: '9', source: 'DEFAULT_CONFIG' } : { ...entry, value };
+    };`);
+  await go('#live/configs');
+  await focus('.entry input');
+  await tab.driver.type('7');
+  await focus('.settings .primary');
+  await tab.driver.press('Enter');
+  await tab.has('.notice', 'saved');
+  await expectFocus('.settings .primary');
+  await focus('.entry button');
+  await tab.driver.press('Enter');
+  await isGone('.entry button');
+  await expectFocus('.entry label');
 });
 
 test('a failure that has just come is not dismissed in the place of the one that was read', async () => {

@@ -4,6 +4,7 @@ import { html, nothing } from 'lit';
 import { failureOf, type Failure } from '../../failure.js';
 import { text, textIfKnown } from '../../locale.js';
 import type { ConfigEntry } from '../../../public/types.js';
+import type { Refuge } from '../focus.js';
 import { failureWords } from '../fragments.js';
 import { rolling } from '../rolling.js';
 import { guardComposition, Screen } from '../screen.js';
@@ -14,13 +15,22 @@ const SET_HERE = 'DYNAMIC_TOPIC_CONFIG';
 /** How long after a load has failed it is tried again. */
 const AGAIN_AFTER = 2_000;
 
+/** Not the row's field, in which one more Enter saves whatever was typed anywhere. */
+const REFUGE: Refuge = {
+  near: control => control.closest('.entry')?.querySelector('label'),
+  otherwise: '#screen-title',
+  preventScroll: true,
+};
+
 export class SettingsForm extends Screen {
+  protected override readonly refuge = REFUGE;
   #topic: string | undefined;
   #entries: ConfigEntry[] = [];
   #failure: Failure | undefined;
   /** Why the entries are missing, or may be old. */
   #unloaded: Failure | undefined;
   #again: ReturnType<typeof setTimeout> | undefined;
+  /** The button only says so: one that is disabled loses the focus. */
   #isBusy = false;
 
   override willUpdate(): void {
@@ -62,7 +72,7 @@ export class SettingsForm extends Screen {
             ${
               canWrite
                 ? html`<p class="buttons">
-                  <button class="primary" ?disabled=${this.#isBusy}>${text('settings.save')}</button>
+                  <button class="primary" aria-disabled=${this.#isBusy}>${text('settings.save')}</button>
                 </p>`
                 : nothing
             }

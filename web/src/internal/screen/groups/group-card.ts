@@ -8,6 +8,7 @@ import { isKnown } from '../../known.js';
 import { text } from '../../locale.js';
 import { plainText } from '../../visible.js';
 import { confirm } from '../dialog.js';
+import type { Refuge } from '../focus.js';
 import { failureWords, shownText } from '../fragments.js';
 import { glossary } from '../glossary.js';
 import { rolling } from '../rolling.js';
@@ -18,9 +19,17 @@ import { offsetTable } from './offset-table.js';
 /** Explained below the groups. */
 const TERMS = ['group', 'last', 'lag', 'goes-on', 'stable'] as const;
 
+export const GROUP_REFUGE: Refuge = {
+  near: control => control.closest('.group')?.querySelector('h3'),
+  otherwise: '#screen-title',
+  preventScroll: true,
+};
+
 export class GroupCard extends Screen {
   static override properties = { ...Screen.properties, grouping: { attribute: false } };
   declare grouping: Grouping;
+
+  protected override readonly refuge = GROUP_REFUGE;
 
   protected override sources(): Changing[] {
     return [...super.sources(), this.grouping];

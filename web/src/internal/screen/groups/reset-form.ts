@@ -8,6 +8,7 @@ import { number } from '../../format.js';
 import { text } from '../../locale.js';
 import { failureWords, shownText } from '../fragments.js';
 import { guardComposition, Screen } from '../screen.js';
+import { GROUP_REFUGE } from './group-card.js';
 import { NAME_MAX, type Grouping } from './grouping.js';
 import { planReset, RESETS, type Reset, type Step } from './reset.js';
 
@@ -19,6 +20,8 @@ export class ResetForm extends Screen {
   };
   declare grouping: Grouping;
   declare group: Group;
+
+  protected override readonly refuge = GROUP_REFUGE;
   #to: Reset['to'] = 'earliest';
   #plan: Step[] | undefined;
   #failure: Failure | undefined;
