@@ -4,9 +4,31 @@ import { OttlaError } from '../public/error.js';
 
 /** How long a page that was just reloaded may need to let go of what it had open. */
 const PATIENCE_MS = 1_000;
+/** How long a Worker that was ended may still hold its locks: a busy one goes on for seconds. */
+const ENDING_MS = 10_000;
 const BLOCKED_MS = 3_000;
 /** A request behind one that is blocked hears nothing, not even that. */
 const DELETED_MS = 10_000;
+
+/** By a cluster's name: kept once the engine that this page has ended holds its lock no more. */
+const releases = new Map<string, Promise<unknown>>();
+
+/**
+ * For the moment in which an engine ends that has the cluster's lock. Locks are given in turn, so this request is through as
+ * soon as that engine is gone, whoever asks after it: a tab that has the cluster by then is not waited for.
+ */
+export function expectRelease(name: string): void {
+  const granted = navigator.locks.request(lockOf(name), { signal: AbortSignal.timeout(ENDING_MS) }, () => {});
+  releases.set(
+    name,
+    granted.catch(() => {}),
+  );
+}
+
+/** From here on, whoever has the lock is not on the way out. */
+export async function released(name: string): Promise<void> {
+  await releases.get(name);
+}
 
 export async function removeCluster(name: string): Promise<void> {
   if (!/^[a-z0-9-]{1,64}$/.test(name)) {
@@ -14,15 +36,20 @@ export async function removeCluster(name: string): Promise<void> {
   }
   const locks = (globalThis.navigator as Partial<Navigator> | undefined)?.locks;
   if (!locks || typeof indexedDB === 'undefined') throw new OttlaError('no-storage');
+  await released(name);
   const signal = AbortSignal.timeout(PATIENCE_MS);
   try {
-    await locks.request(`ottla-cluster-${name}`, { signal }, async () => {
+    await locks.request(lockOf(name), { signal }, async () => {
       await Promise.all(databases(name).map(removeDatabase));
     });
   } catch (error) {
     if (error instanceof OttlaError) throw error;
     throw new OttlaError('in-use', `'${name}' is open in another tab`);
   }
+}
+
+function lockOf(name: string): string {
+  return `ottla-cluster-${name}`;
 }
 
 /** One of a broker on its own, or one for each of three and the room that is kept back for them. */

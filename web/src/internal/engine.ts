@@ -30,6 +30,8 @@ interface Listening {
 
 export class Engine {
   readonly ended: Promise<Ended>;
+  /** Called as it is ended. `ended` tells later, and of a cluster that is gone while its engine goes on. */
+  onEnd: (() => void) | undefined;
   readonly #port: Port;
   readonly #terminate: () => void;
   readonly #waiting = new Map<number, Waiting>();
@@ -127,6 +129,7 @@ export class Engine {
   end(ended: Ended, why = new OttlaError('closed', 'the cluster has ended')): void {
     if (this.#hasEnded) return;
     this.#hasEnded = true;
+    this.onEnd?.();
     this.#terminate();
     for (const engine of this.#launched.values()) engine.end(ended);
     this.#launched.clear();

@@ -2,7 +2,7 @@
 
 import { RawConnection } from '../internal/connection.js';
 import type { Engine } from '../internal/engine.js';
-import { removeCluster } from '../internal/database.js';
+import { expectRelease, released, removeCluster } from '../internal/database.js';
 import { Clients } from '../internal/clients.js';
 import type { About } from '../internal/protocol.js';
 import { Kafka, type KafkaOptions } from './client/kafka.js';
@@ -49,6 +49,7 @@ export class Cluster implements AsyncDisposable {
     this.brokers = about.brokers;
     this.workers = about.workers;
     this.closed = engine.ended;
+    if (about.storage === 'indexeddb' && about.mode === 'read-write') engine.onEnd = () => expectRelease(about.name);
   }
 
   /** Opens the cluster of the name, made if it is missing. Kept once its brokers serve. */
@@ -73,7 +74,7 @@ export class Cluster implements AsyncDisposable {
   ): Promise<Cluster> {
     options.signal?.throwIfAborted();
     const { wasm, signal, onRecovery: _, replace: __, ...plain } = options;
-    const engine = await startEngine('live', wasm);
+    const [engine] = await Promise.all([startEngine('live', wasm), released(options.name ?? 'default')]);
     const abort = () => engine.end({ reason: 'killed' }, new OttlaError('aborted'));
     signal?.addEventListener('abort', abort, { once: true });
     try {

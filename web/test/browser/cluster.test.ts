@@ -104,6 +104,27 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
     expect(found).toEqual(['closed', 'killed', ['one', 'two']]);
   });
 
+  test('a Worker that is slow to end is waited for, and whoever has the cluster after it is not', async () => {
+    const found = await inPage(`
+      const names = ['slow-deleted', 'slow-started'];
+      const clusters = await Promise.all(names.map(name => Cluster.start({ name, brokers: 1, workers: 'one' })));
+      // As on a busy machine, and for longer than another tab is waited for.
+      const { terminate } = Worker.prototype;
+      Worker.prototype.terminate = function () {
+        setTimeout(() => terminate.call(this), 2_000);
+      };
+      for (const cluster of clusters) cluster.kill();
+      Worker.prototype.terminate = terminate;
+      const [deleted, again] = await Promise.all([refusal(Cluster.delete(names[0])), Cluster.start({ name: names[1] })]);
+      const from = performance.now();
+      const inUse = await refusal(Cluster.delete(names[1]));
+      const isSoon = performance.now() - from < 10_000;
+      await again.stop();
+      return { deleted, inUse, isSoon };
+    `);
+    expect(found).toEqual({ deleted: 'nothing', inUse: 'in-use', isSoon: true });
+  });
+
   test('a call can be given up, and a connection carries raw bytes', async () => {
     const found = await inPage(`
       const cluster = await Cluster.start({ storage: 'memory' });
