@@ -228,7 +228,7 @@ fn web_in(browser: &str) -> Command {
 }
 
 fn wasm_in_node(toolbox: &Toolbox, _: Effort) -> Result<Vec<Command>, String> {
-    Ok(vec![wasm_pack(toolbox, &["--node".as_ref()], LAB)?])
+    Ok(vec![wasm_pack(toolbox, &["--node".as_ref()], LAB, "worlds_in_node")?])
 }
 
 fn wasm_in_chromium(toolbox: &Toolbox, _: Effort) -> Result<Vec<Command>, String> {
@@ -246,8 +246,8 @@ fn tool(toolbox: &Toolbox, tool: Tool) -> Result<PathBuf, String> {
 fn wasm_in(toolbox: &Toolbox, [browser, option]: [&str; 2], driver: Tool) -> Result<Vec<Command>, String> {
     let (driver, webdriver) = (tool(toolbox, driver)?, webdriver(toolbox)?);
     let place = ["--headless".as_ref(), browser.as_ref(), option.as_ref(), driver.as_os_str()];
-    let tests = [ENGINE, LAB].map(|module| {
-        let mut command = wasm_pack(toolbox, &place, module)?;
+    let tests = [(ENGINE, "*"), (LAB, "worlds")].map(|(module, tests)| {
+        let mut command = wasm_pack(toolbox, &place, module, tests)?;
         command.env("WASM_BINDGEN_TEST_WEBDRIVER_JSON", &webdriver);
         // Seconds for all tests of one program; a test that hangs is ended by this, sooner than by our own limit.
         command.env("WASM_BINDGEN_TEST_TIMEOUT", "600");
@@ -256,10 +256,11 @@ fn wasm_in(toolbox: &Toolbox, [browser, option]: [&str; 2], driver: Tool) -> Res
     tests.into_iter().collect()
 }
 
-/// A module's tests, over the very build of the core that the page ships.
-fn wasm_pack(toolbox: &Toolbox, place: &[&OsStr], module: Module) -> Result<Command, String> {
+/// A module's tests, over the very build of the core that the page ships. `tests`: which programs; one that is for another
+/// place takes seconds to find that out.
+fn wasm_pack(toolbox: &Toolbox, place: &[&OsStr], module: Module, tests: &str) -> Result<Command, String> {
     let mut command = run::command(tool(toolbox, Tool::WasmPack)?, &["test"]);
-    command.args(place).args([module.folder, "--profile", module.profile]);
+    command.args(place).args([module.folder, "--profile", module.profile, "--test", tests]);
     command.env("OTTLA_WORLDS", worlds::digests_file());
     Ok(command)
 }
