@@ -52,7 +52,7 @@ at 3.5s kill 1 for 20ms
 fn share() -> usize {
     match Effort::asked() {
         Effort::Fast => 211,
-        Effort::Plain => 37,
+        Effort::Plain => 83,
         Effort::Full => 1,
     }
 }

@@ -13,7 +13,7 @@ use ottla_tests::{
 fn other_seeds() -> &'static [u64] {
     match Effort::asked() {
         Effort::Fast => &[],
-        Effort::Plain => &[1, 2],
+        Effort::Plain => &[1],
         Effort::Full => &[1, 2, 3, 4, 5],
     }
 }

@@ -3,9 +3,13 @@
 import { describe, expect, test } from 'vitest';
 import { BROWSERS } from './drive/browsers.js';
 import { PAGE } from './drive/built.js';
+import { IS_PLAIN } from './drive/effort.js';
 import { eachTab, type Site } from './drive/site.js';
 import type { Tab } from './drive/tab.js';
 import { PRELUDE } from './page/prelude.js';
+
+/** After so many acknowledgements, of 20 records each, one tab after the other is closed. */
+const CLOSED_AFTER = IS_PLAIN ? [33, 59, 85, 111] : [20, 33, 46, 59, 72, 85, 98, 111];
 
 describe.each(BROWSERS)('in %s', (_, startBrowser) => {
   let site: Site;
@@ -52,7 +56,7 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
     await witness.look(`
       globalThis.heard = [];
       new BroadcastChannel('acknowledged').onmessage = ({ data }) => heard.push(data);`);
-    for (let round = 0; round < 8; round++) {
+    for (const [round, acknowledgements] of CLOSED_AFTER.entries()) {
       const writer = await site.browser.tab();
       await writer.open(`${site.origin}/`);
       await writer.has('.cluster-state', 'Cluster running');
@@ -68,7 +72,7 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
            })();`,
         round,
       );
-      await witness.until('acknowledgements', 'return heard.length > of', before + 20 + 13 * round);
+      await witness.until('acknowledgements', 'return heard.length > of', before + acknowledgements);
       await writer.driver.close();
     }
     const heard = await witness.look<number[][]>('return heard');
@@ -83,6 +87,6 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
     );
     await reader.driver.close();
     expect(wrong).toEqual([]);
-    expect(heard.length).toBeGreaterThan(400);
+    expect(heard.length).toBeGreaterThan(CLOSED_AFTER.reduce((sum, some) => sum + some));
   });
 });

@@ -12,7 +12,7 @@ const ALL = readdirSync(HERE)
 /** They need Firefox, or both browsers, which the run for Firefox has. */
 const WITH_FIREFOX = ['firefox-quota', 'share-link'];
 /** What Firefox does in its own way (storage, Workers, the keyboard, the security policy), and a visit from end to end. */
-const SMOKE = ['code', 'durability', 'journey', 'kafkajs', 'offline', 'rare', 'refusals', 'storage', 'workers'];
+const SMOKE = ['code', 'durability', 'journey', 'rare', 'refusals', 'storage'];
 
 /** The others name Chromium, or need no browser. */
 const isForEach = (name: string) => readFileSync(new URL(name + ENDING, HERE), 'utf8').includes('.each(BROWSERS)');

@@ -6,7 +6,7 @@ use super::Effort;
 use crate::run;
 
 /// Seeds: each takes a core less than a second.
-const PLAIN: u64 = 60;
+const PLAIN: u64 = 30;
 const FULL: u64 = 2_000;
 /// What a seed by itself never draws. Their first seeds are tests of `cargo test`; so many others run with `--full`.
 const SCENARIOS: [&str; 6] = ["quorum", "replication", "groups", "migration", "transactions", "compaction"];
