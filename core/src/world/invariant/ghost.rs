@@ -112,8 +112,10 @@ pub(super) struct Ghost {
     promised: Offset,
     /// And if power is lost before it has opened the log.
     durable: Offset,
-    /// What was cut off: until that is durable a crash may bring it back.
+    /// What was cut off, or was in a log that the server had before: until its end is durable a crash may bring it back.
     gone: Vec<Kept>,
+    /// The furthest that such a log began.
+    former_start: Offset,
     /// Its files were not what was written when it was opened: who sent what is not known for certain.
     is_damaged: bool,
     /// Batches that begin below this may be less than they were, here or where they came from.
@@ -291,7 +293,9 @@ impl Ghost {
 
     /// S1: a log that is made anew was promised no record: what was promised lies before where it began.
     pub fn on_created(&mut self, id: TopicPartition, is_damaged: bool) -> Checked {
-        let Self { promised, start, .. } = std::mem::take(self);
+        self.on_truncated(0);
+        let Self { promised, start, gone, former_start, .. } = std::mem::take(self);
+        (self.gone, self.former_start) = (gone, former_start.max(start));
         match promised <= start || is_damaged {
             true => Ok(()),
             false => Err(("S1", format!("{id:?}: it is made anew, and was promised up to {promised}"))),
@@ -380,6 +384,9 @@ impl Ghost {
     ///
     /// Of a log whose files are damaged nothing is promised but that no batch in it is another than it was (S2).
     pub fn on_opened(&mut self, id: TopicPartition, found: &FoundLog) -> Checked {
+        if found.start <= self.former_start {
+            self.start = self.start.max(found.start);
+        }
         if found.start > self.start && !found.is_damaged {
             return Err(("R10", format!("{id:?} begins at {}, and was only let go up to {}", found.start, self.start)));
         }
