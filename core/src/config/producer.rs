@@ -111,7 +111,7 @@ impl ProducerConfig {
 }
 
 /// Batches of a producer that a broker remembers of each partition: those that may come again.
-const IDEMPOTENT_IN_FLIGHT_MAX: u32 = 5;
+pub(crate) const IDEMPOTENT_IN_FLIGHT_MAX: u32 = 5;
 
 impl Value for Acks {
     const KIND: Kind = Kind::String;

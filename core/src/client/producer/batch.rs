@@ -45,6 +45,8 @@ pub(super) struct ProducerBatch {
     pub may_arrive: bool,
     /// Under which it was sent, and to which topic.
     pub stamp: Option<(ProducerStamp, TopicId)>,
+    /// With a stamp: how many batches of its partition were given one before it, in that epoch.
+    pub stamped_after: u64,
     /// What kept it from being answered last.
     pub problem: Option<ClientError>,
 }
@@ -77,6 +79,7 @@ impl ProducerBatch {
             is_under_way: false,
             may_arrive: false,
             stamp: None,
+            stamped_after: 0,
             problem: None,
         }
     }

@@ -4,6 +4,8 @@
 //! - A batch keeps its stamp for as long as it may have arrived: sent again, it is the same batch.
 //! - Batches that were not sent before follow one another without waiting. One that is sent again waits until those before it
 //!   are answered, or it would be refused for the gap.
+//! - No more than four follow one that is unanswered, over whichever connection: the next leader may take them while it is still
+//!   under way to the last, and would have forgotten it by the time it is sent again.
 //! - A sequence that cannot be used up (its batch was refused, given up while it may have arrived, or the broker has lost
 //!   count) breaks the partition's sequences: once every stamped batch is answered the next epoch is taken without asking,
 //!   and the partition begins it at sequence 0. Other partitions follow when theirs are answered. A late copy of an old
@@ -26,6 +28,7 @@ use crate::{
         message::{Answer, Head},
         turn::Turn,
     },
+    config::producer::IDEMPOTENT_IN_FLIGHT_MAX,
     effect::Frame,
     error::ErrorCode,
     ids::*,
@@ -45,6 +48,8 @@ pub(super) struct Sequences {
     /// Under whom and to which topic `next` counts.
     counted: Option<(Identity, TopicId)>,
     next: Sequence,
+    /// Batches before `next`.
+    stamped: u64,
     /// One is missing for good.
     pub is_broken: bool,
 }
@@ -94,13 +99,20 @@ impl Idempotence {
                 return Ok(false);
             };
             let next = if identity.epoch == 0 { first } else { 0 };
-            *sequences = Sequences { counted: Some((identity, topic)), next, is_broken: false };
+            *sequences = Sequences { counted: Some((identity, topic)), next, stamped: 0, is_broken: false };
+        }
+        let oldest = batches.iter().take(index).find(|batch| batch.stamp.is_some());
+        if oldest.is_some_and(|oldest| sequences.stamped >= oldest.stamped_after + u64::from(IDEMPOTENT_IN_FLIGHT_MAX))
+        {
+            return Ok(false);
         }
         let Some((Identity { id, epoch }, _)) = sequences.counted else { return Ok(false) };
         let batch = &mut batches[index];
         let stamp =
             ProducerStamp { producer_id: id, producer_epoch: epoch, base_sequence: sequences.next, is_transactional };
         batch.stamp(stamp, topic);
+        batch.stamped_after = sequences.stamped;
+        sequences.stamped += 1;
         sequences.next = following(sequences.next, batch.tickets.len() as u32);
         Ok(true)
     }

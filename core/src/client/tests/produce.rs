@@ -171,6 +171,32 @@ fn a_new_leader_that_is_told_is_asked_at_once() {
     assert_eq!(stage.script.heard_of(Api::Metadata).len(), asked);
 }
 
+/// T1: the leader before has appended two batches, and is slow to say of the second that it leads no more.
+#[test]
+fn the_next_leader_is_not_made_to_forget_a_batch_that_is_under_way_to_the_last() {
+    let mut stage = Stage::new(Script::default());
+    let mut calls = Vec::new();
+    for value in ["a", "b"] {
+        stage.script.next(Api::Produce, Reaction::Silence);
+        calls.push(ask(&mut stage, value));
+    }
+    let appended: Vec<Heard> = stage.script.heard_of(Api::Produce).into_iter().cloned().collect();
+    appended.iter().for_each(|heard| drop(stage.script.body_of(heard)));
+    let refuse = |stage: &mut Stage, heard: &Heard| {
+        stage.script.new_leader = Some((2, 4));
+        let body = stage.script.refusal_of(heard, ErrorCode::NotLeaderOrFollower);
+        stage.input(Input::Bytes { connection: heard.connection, bytes: heard.frame(&body) });
+    };
+    refuse(&mut stage, &appended[0]);
+    calls.extend(["c", "d", "e", "f", "g"].map(|value| ask(&mut stage, value)));
+    assert_eq!(stamps(&stage).len(), 6, "four follow the second");
+    refuse(&mut stage, &appended[1]);
+    for (offset, call) in (0..).zip(calls) {
+        assert_eq!(first(stage.until_answered(call)), kept(offset));
+    }
+    assert_eq!(stamps(&stage), [0, 1, 2, 3, 4, 5, 6].map(|sequence| (0, sequence)));
+}
+
 #[test]
 fn a_gap_in_the_sequences_begins_the_next_epoch() {
     let mut stage = Stage::new(Script::default());

@@ -141,6 +141,11 @@ impl Script {
         responses::response(self, heard, 0)
     }
 
+    /// The same with an error.
+    pub fn refusal_of(&mut self, heard: &Heard, error: ErrorCode) -> Bytes {
+        responses::response(self, heard, error.code())
+    }
+
     /// The body of the right answer to `question`.
     pub fn body_for(&mut self, question: &Question) -> Bytes {
         let mut stage = Stage::new(self.clone());
