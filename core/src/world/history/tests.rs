@@ -31,7 +31,8 @@ fn read(start: Offset, records: &[(Offset, u64)]) -> Operation {
 }
 
 fn codes(history: &History) -> Vec<&'static str> {
-    let mut codes: Vec<_> = history.check(|_| false, |_| None).into_iter().map(|anomaly| anomaly.code).collect();
+    let mut codes: Vec<_> =
+        history.check(|_| false, |_| None, |_| Vec::new()).into_iter().map(|anomaly| anomaly.code).collect();
     codes.sort_unstable();
     codes.dedup();
     codes
@@ -70,6 +71,16 @@ fn a_value_has_one_offset() {
     assert_eq!(found([kept(&[1], 0), read(0, &twice)]), ["duplicate"]);
     let retried = Operation::Send { key: KEY, values: vec![1], outcome: Outcome::Acknowledged(0), is_once: false };
     assert_eq!(found([retried, read(0, &twice)]), Vec::<&str>::new(), "nobody promised that");
+}
+
+#[test]
+fn only_a_replica_that_began_between_them_excuses_a_second_offset() {
+    let twice = history([kept(&[1], 2), poll(&[(0, 1), (1, 2), (2, 1)])]);
+    let second_unread = history([kept(&[1], 2), poll(&[(0, 1), (1, 2)])]);
+    for (history, code) in [(twice, "duplicate"), (second_unread, "offset-rewrite")] {
+        let found = |begun| history.check(|_| false, |_| None, |_| vec![begun]).first().map(|anomaly| anomaly.code);
+        assert_eq!([0, 1, 2, 3].map(found), [Some(code), None, None, Some(code)]);
+    }
 }
 
 #[test]
@@ -133,10 +144,10 @@ fn what_a_row_lets_power_take_is_no_anomaly() {
     let lost = history([kept(&[1], 0), kept(&[2], 1), read(0, &[(0, 3)])]);
     assert_eq!(codes(&lost), ["inconsistent-offsets", "unseen"]);
     assert_eq!(codes(&lost), ["inconsistent-offsets", "unseen"], "this row lets it take nothing");
-    assert_eq!(lost.check(|key| key == KEY, |_| None), []);
+    assert_eq!(lost.check(|key| key == KEY, |_| None, |_| Vec::new()), []);
     // Within one answer order is kept all the same.
     let shuffled = history([poll(&[(1, 2), (0, 1)])]);
-    assert_eq!(shuffled.check(|key| key == KEY, |_| None).len(), 1);
+    assert_eq!(shuffled.check(|key| key == KEY, |_| None, |_| Vec::new()).len(), 1);
 }
 
 #[test]

@@ -145,7 +145,8 @@ impl Invariants {
         history: &History,
     ) {
         servers.iter().for_each(|server| self.check_logs(now, server));
-        let anomalies = history.check(|key| self.has_lost(servers, key), |value| swarm.key_of(value));
+        let beginnings = |key| partition_of(servers, key).map(|id| self.letting_go.beginnings(id)).unwrap_or_default();
+        let anomalies = history.check(|key| self.has_lost(servers, key), |value| swarm.key_of(value), beginnings);
         if let Some(first) = anomalies.first() {
             self.violated(now, first.code, format!("{} ({} in all)", first.what, anomalies.len()));
         }

@@ -50,9 +50,7 @@ impl Invariants {
                 self.expect(now, result);
             }
             Event::LogStartMoved { topic, partition, to, .. } => {
-                let id = TopicPartition { topic, partition };
-                let by_right = self.check_letting_go(now, server, id, to);
-                let result = self.ghost(index, id).on_log_start(server, id, to).and(by_right);
+                let result = self.on_log_start(now, server, TopicPartition { topic, partition }, to);
                 self.expect(now, result);
             }
             Event::HighWatermarkMoved { topic, partition, from, to } => {
@@ -87,6 +85,15 @@ impl Invariants {
             }
             _ => {}
         }
+    }
+
+    fn on_log_start(&mut self, now: Instant, server: &Server, id: TopicPartition, to: Offset) -> Checked {
+        let index = index_of(server);
+        if to > self.ghost(index, id).end() {
+            self.letting_go.on_begun(id, to);
+        }
+        let by_right = self.check_letting_go(now, server, id, to);
+        self.ghost(index, id).on_log_start(server, id, to).and(by_right)
     }
 
     fn check_letting_go(&mut self, now: Instant, server: &Server, id: TopicPartition, to: Offset) -> Checked {
