@@ -4,11 +4,12 @@ import itertools
 import sys
 import time
 
-from confluent_kafka import Consumer, Producer
+from confluent_kafka import Consumer, KafkaError, Producer
 from confluent_kafka.admin import AdminClient, NewTopic
 
 BROKERS = sys.argv[1]
 PROTOCOLS = itertools.cycle(sys.argv[2:])
+IS_MIXED = len(set(sys.argv[2:])) > 1
 TOPIC = "shared"
 PARTITIONS = 6
 RECORDS = 600
@@ -27,6 +28,9 @@ class Member:
 
     def poll(self):
         for message in self.consumer.consume(100, 0.02):
+            # A join that waits when its group changes its kind is told this, by Kafka too, and librdkafka passes it on.
+            if IS_MIXED and message.error() and message.error().code() == KafkaError.REBALANCE_IN_PROGRESS:
+                continue
             assert message.error() is None, message.error()
             self.values.append(int(message.value()))
 
