@@ -16,6 +16,7 @@ use self::transactions::Transactions;
 pub use self::transactions::{EndedTransaction, Guard};
 use super::Origin;
 use crate::{
+    config::producer::IDEMPOTENT_IN_FLIGHT_MAX,
     error::ErrorCode,
     ids::*,
     record::{BatchHeader, internal::TransactionMarker},
@@ -24,7 +25,7 @@ use crate::{
 };
 
 /// Batches remembered of each producer: as many as may be under way (`max.in.flight.requests.per.connection`).
-const BATCHES_KEPT: usize = 5;
+const BATCHES_KEPT: usize = IDEMPOTENT_IN_FLIGHT_MAX as usize;
 /// Producers remembered of each partition. Beyond it those that have been silent longest are forgotten, an eighth at once.
 const PRODUCERS_MAX: usize = 65_536;
 

@@ -3,6 +3,7 @@
 //! Ghosts are kept here and never by brokers: every batch that was appended, how far it was promised, which requests wait.
 //! The quorum and replication bring invariants of their own, each a file here.
 
+mod beginnings;
 mod bounds;
 mod damage;
 mod eligible;
@@ -26,8 +27,9 @@ use std::time::Duration;
 use bytes::Bytes;
 
 use self::{
-    damage::Damage, exchange::Exchanges, ghost::Ghost, groups::GroupGhost, letting_go::LettingGo, losses::Evidence,
-    memory::Seen, quorum::QuorumGhost, replication::ReplicationGhost, transactions::TransactionGhost,
+    beginnings::Beginnings, damage::Damage, exchange::Exchanges, ghost::Ghost, groups::GroupGhost,
+    letting_go::LettingGo, losses::Evidence, memory::Seen, quorum::QuorumGhost, replication::ReplicationGhost,
+    transactions::TransactionGhost,
 };
 use super::{
     fault::Fault,
@@ -86,6 +88,7 @@ pub struct Invariants {
     quorum: QuorumGhost,
     replication: ReplicationGhost,
     letting_go: LettingGo,
+    beginnings: Beginnings,
     servers: u32,
     groups: GroupGhost,
     transactions: TransactionGhost,
@@ -117,6 +120,7 @@ impl Invariants {
             replication: ReplicationGhost::new(swarm),
             exchanges: Exchanges::new(swarm.is_replicated()),
             letting_go: LettingGo::default(),
+            beginnings: Beginnings::default(),
             groups: GroupGhost::default(),
             transactions: TransactionGhost::default(),
             memory: SortedMap::new(),

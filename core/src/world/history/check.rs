@@ -2,8 +2,8 @@
 //! partition at a time.
 //!
 //! - `inconsistent-offsets`: an offset had two values.
-//! - `duplicate`: a value that was sent once only stands at two offsets. Not where a replica began its log between them: it never
-//!   had the first, and takes the same batch for a new one, as in Kafka (`UnifiedLog.truncateFullyAndStartAt`).
+//! - `duplicate`: a value that was sent once only stands at two offsets. Not if the second was appended by a replica that never
+//!   had the first (`invariant/beginnings.rs`).
 //! - `lost-write`: a value was acknowledged, a later one was read, and it was not.
 //! - `unseen`: the same of a value behind which nothing was read.
 //! - `G1a`: a value that was refused was read.
@@ -39,8 +39,6 @@ struct Standing {
     bound: Option<Offset>,
     /// The offsets that hold something, in order.
     places: Vec<Offset>,
-    /// Where replicas began that never had what was before.
-    beginnings: Vec<Offset>,
 }
 
 impl Standing {
@@ -58,11 +56,6 @@ impl Standing {
         self.read.range((value, Offset::MIN)..=(value, Offset::MAX)).map(|(_, offset)| *offset).collect()
     }
 
-    /// Whether a replica can have appended at `later` without knowing of `earlier`.
-    fn has_begun_between(&self, earlier: Offset, later: Offset) -> bool {
-        self.beginnings.iter().any(|begun| (earlier + 1..=later).contains(begun))
-    }
-
     /// How many places it is from one offset to the other.
     fn step(&self, from: Offset, to: Offset) -> Option<i64> {
         let from = self.places.binary_search(&from).ok()?;
@@ -75,21 +68,20 @@ impl Standing {
 
 impl History {
     /// Everything in it that may not be. Of a log that `has_lost` records, as it may, only the order within a poll is checked.
-    /// `beginnings`: where followers went on at their leader's start, past their own end.
+    /// `was_unknown`: what is at the one offset, to the replica that appended at the other.
     pub fn check(
         &self,
         has_lost: impl Fn(Key) -> bool,
         key_of: impl Fn(u64) -> Option<u64>,
-        beginnings: impl Fn(Key) -> Vec<Offset>,
+        was_unknown: impl Fn(Key, Offset, Offset) -> bool,
     ) -> Vec<Anomaly> {
         let mut standings = self.standings(&key_of);
-        standings.iter_mut().for_each(|(key, standing)| standing.beginnings = beginnings(*key));
         let mut found = Vec::new();
         let is_compacted = key_of(0).is_some();
         self.check_within_polls(&standings, |key| is_compacted || has_lost(key), &mut found);
         standings.retain(|key, _| !has_lost(*key));
         check_offsets(&standings, &mut found);
-        self.check_sends(&standings, &key_of, &mut found);
+        self.check_sends(&standings, &key_of, &was_unknown, &mut found);
         self.check_polls(&standings, is_compacted, &mut found);
         self.check_order_of_sends(&standings, &mut found);
         found
@@ -135,6 +127,7 @@ impl History {
         &self,
         standings: &SortedMap<Key, Standing>,
         key_of: &impl Fn(u64) -> Option<u64>,
+        was_unknown: &impl Fn(Key, Offset, Offset) -> bool,
         found: &mut Vec<Anomaly>,
     ) {
         let mut begun: SortedMap<u64, Instant> = SortedMap::new();
@@ -149,7 +142,7 @@ impl History {
                 begun.insert(*value, recorded.begun);
                 let at = standing.offsets(*value);
                 let mut anomaly = |code, what: String| found.push(Anomaly { code, what: format!("{key:?}: {what}") });
-                if *is_once && at.windows(2).any(|both| !standing.has_begun_between(both[0], both[1])) {
+                if *is_once && at.windows(2).any(|both| !was_unknown(*key, both[0], both[1])) {
                     anomaly("duplicate", format!("{value} at {at:?}"));
                 }
                 match outcome {
@@ -158,7 +151,7 @@ impl History {
                     }
                     Outcome::Acknowledged(base) => {
                         let offset = base + place;
-                        let is_elsewhere = at.iter().any(|at| !standing.has_begun_between(*at, offset));
+                        let is_elsewhere = at.iter().any(|at| !was_unknown(*key, *at, offset));
                         if *is_once && is_elsewhere && !at.contains(&offset) {
                             anomaly("offset-rewrite", format!("{value} was acknowledged at {offset} and is at {at:?}"));
                         }

@@ -32,7 +32,7 @@ fn read(start: Offset, records: &[(Offset, u64)]) -> Operation {
 
 fn codes(history: &History) -> Vec<&'static str> {
     let mut codes: Vec<_> =
-        history.check(|_| false, |_| None, |_| Vec::new()).into_iter().map(|anomaly| anomaly.code).collect();
+        history.check(|_| false, |_| None, |_, _, _| false).into_iter().map(|anomaly| anomaly.code).collect();
     codes.sort_unstable();
     codes.dedup();
     codes
@@ -74,12 +74,15 @@ fn a_value_has_one_offset() {
 }
 
 #[test]
-fn only_a_replica_that_began_between_them_excuses_a_second_offset() {
+fn only_a_replica_that_never_had_the_first_excuses_a_second_offset() {
     let twice = history([kept(&[1], 2), poll(&[(0, 1), (1, 2), (2, 1)])]);
     let second_unread = history([kept(&[1], 2), poll(&[(0, 1), (1, 2)])]);
     for (history, code) in [(twice, "duplicate"), (second_unread, "offset-rewrite")] {
-        let found = |begun| history.check(|_| false, |_| None, |_| vec![begun]).first().map(|anomaly| anomaly.code);
-        assert_eq!([0, 1, 2, 3].map(found), [Some(code), None, None, Some(code)]);
+        let found = |unknown| {
+            let anomalies = history.check(|_| false, |_| None, |_, earlier, later| (earlier, later) == unknown);
+            anomalies.first().map(|anomaly| anomaly.code)
+        };
+        assert_eq!([(0, 2), (0, 1), (2, 0)].map(found), [None, Some(code), Some(code)]);
     }
 }
 
@@ -144,10 +147,10 @@ fn what_a_row_lets_power_take_is_no_anomaly() {
     let lost = history([kept(&[1], 0), kept(&[2], 1), read(0, &[(0, 3)])]);
     assert_eq!(codes(&lost), ["inconsistent-offsets", "unseen"]);
     assert_eq!(codes(&lost), ["inconsistent-offsets", "unseen"], "this row lets it take nothing");
-    assert_eq!(lost.check(|key| key == KEY, |_| None, |_| Vec::new()), []);
+    assert_eq!(lost.check(|key| key == KEY, |_| None, |_, _, _| false), []);
     // Within one answer order is kept all the same.
     let shuffled = history([poll(&[(1, 2), (0, 1)])]);
-    assert_eq!(shuffled.check(|key| key == KEY, |_| None, |_| Vec::new()).len(), 1);
+    assert_eq!(shuffled.check(|key| key == KEY, |_| None, |_, _, _| false).len(), 1);
 }
 
 #[test]

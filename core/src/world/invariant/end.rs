@@ -145,8 +145,10 @@ impl Invariants {
         history: &History,
     ) {
         servers.iter().for_each(|server| self.check_logs(now, server));
-        let beginnings = |key| partition_of(servers, key).map(|id| self.letting_go.beginnings(id)).unwrap_or_default();
-        let anomalies = history.check(|key| self.has_lost(servers, key), |value| swarm.key_of(value), beginnings);
+        let was_unknown = |key, earlier, later| {
+            partition_of(servers, key).is_some_and(|id| self.beginnings.was_unknown(id, earlier, later))
+        };
+        let anomalies = history.check(|key| self.has_lost(servers, key), |value| swarm.key_of(value), was_unknown);
         if let Some(first) = anomalies.first() {
             self.violated(now, first.code, format!("{} ({} in all)", first.what, anomalies.len()));
         }

@@ -24,7 +24,6 @@ pub(super) struct LettingGo {
     asked: Vec<Asked>,
     /// The furthest that any replica's start was.
     starts: SortedMap<TopicPartition, Offset>,
-    beginnings: SortedMap<TopicPartition, Vec<Offset>>,
 }
 
 #[derive(Clone, Debug)]
@@ -78,16 +77,6 @@ impl LettingGo {
     /// The step is over: a request that was answered gives no right from here on.
     pub fn settle(&mut self) {
         self.asked.retain(|asked| !asked.is_answered);
-    }
-
-    /// A follower goes on at its leader's start, without ever having had what was right before it.
-    pub fn on_begun(&mut self, id: TopicPartition, start: Offset) {
-        self.beginnings.entry(id).or_default().push(start);
-    }
-
-    /// Where followers did that.
-    pub fn beginnings(&self, id: TopicPartition) -> Vec<Offset> {
-        self.beginnings.get(&id).cloned().unwrap_or_default()
     }
 
     /// Nobody can tell why a log begins there: it is damaged, or gone again.

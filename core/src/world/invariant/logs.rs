@@ -27,6 +27,7 @@ impl Invariants {
                     self.violated(now, "S3", format!("{id:?}: an append at {offset} after an IO error"));
                 }
                 let result = self.ghost(index, id).on_appended(server, id, (offset, records));
+                self.beginnings.on_appended(index, id, offset..offset + Offset::from(records));
                 self.on_kept((index, request), id, (offset, false));
                 self.expect(now, result);
             }
@@ -90,7 +91,7 @@ impl Invariants {
     fn on_log_start(&mut self, now: Instant, server: &Server, id: TopicPartition, to: Offset) -> Checked {
         let index = index_of(server);
         if to > self.ghost(index, id).end() {
-            self.letting_go.on_begun(id, to);
+            self.beginnings.on_begun(index, id, to);
         }
         let by_right = self.check_letting_go(now, server, id, to);
         self.ghost(index, id).on_log_start(server, id, to).and(by_right)
