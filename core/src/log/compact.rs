@@ -140,8 +140,8 @@ impl Compaction {
             return Step::Working;
         }
         if self.segments.is_empty() {
-            // Only now: what was written last has taken its place.
-            return Step::Done(self.filter.known_to());
+            // Only now: what was written last has taken its place. The log may have been cut since, or made anew.
+            return Step::Done(self.filter.known_to().min(log.active.base_offset()));
         }
         if !log.has_segments(&self.segments) {
             return self.give_up(dir, false);

@@ -274,18 +274,14 @@ impl LogDir {
         for mark in &marks {
             match mark {
                 Mark::LogEnd(id, end) => _ = self.committed.insert(*id, *end),
-                Mark::LogStart(id, start) => self.note_durable_log_start(*id, *start),
+                Mark::LogStart(id, start) => _ = self.durable_log_starts.insert(*id, *start),
                 _ => {}
             }
         }
         self.points_written = work.points.take().or(self.points_written.take());
         if work.sync {
             self.points_durable = self.points_written.take().unwrap_or(std::mem::take(&mut self.points_durable));
-            for (id, end) in std::mem::take(&mut self.committed) {
-                if self.names.contains_key(&id) {
-                    self.durable.insert(id, end);
-                }
-            }
+            self.durable.extend(std::mem::take(&mut self.committed));
             self.is_recovery_points_dirty |= work.is_checkpoint;
         }
         self.room.on_committed(&work, is_probe, self.state);
@@ -343,7 +339,13 @@ impl LogDir {
         }
     }
 
+    /// A partition that moves away and back has a new log under the same id, perhaps before the old one's commits are done.
     pub(super) fn remove_log(&mut self, id: TopicPartition) {
+        let in_flight = self.in_flight.iter_mut().map(|in_flight| &mut in_flight.work);
+        in_flight.chain(&mut self.queue).for_each(|work| work.forget(id));
+        if let Some(points) = &mut self.points_written {
+            points.remove(&id);
+        }
         self.names.remove(&id);
         self.committed.remove(&id);
         self.points_durable.remove(&id);

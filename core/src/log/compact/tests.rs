@@ -67,6 +67,18 @@ fn the_last_record_of_each_key_stays_where_it_was() {
     assert_eq!((reopened.told(), reopened.dir.compacted_to(ID)), (broker.told(), broker.dir.compacted_to(ID)));
 }
 
+#[test]
+fn a_log_that_was_made_anew_meanwhile_is_not_taken_for_compacted() {
+    let mut broker = written();
+    let known = (0, broker.log.committed_end());
+    let mut running = Compaction::begin(&mut broker.world.turn(), &broker.log, &broker.config, known, 10_000).unwrap();
+    while !running.segments.is_empty() {
+        assert_eq!(broker.step(&mut running), Some(Step::Working));
+    }
+    let mut anew = Broker::new();
+    assert_eq!(anew.step(&mut running), Some(Step::Done(0)));
+}
+
 /// Within what holds the place of others, too.
 #[test]
 fn it_is_read_from_every_offset() {

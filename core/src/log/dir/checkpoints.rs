@@ -29,12 +29,6 @@ impl LogDir {
         self.durable_log_starts.get(&id).copied().unwrap_or(0)
     }
 
-    pub(super) fn note_durable_log_start(&mut self, id: TopicPartition, start: Offset) {
-        if self.names.contains_key(&id) {
-            self.durable_log_starts.insert(id, start);
-        }
-    }
-
     /// Up to where the log is known to be durable.
     pub fn durable_end(&self, id: TopicPartition) -> Offset {
         self.durable.get(&id).copied().unwrap_or(0)

@@ -76,6 +76,15 @@ impl Gathered {
         self.ops.is_empty() && self.marks.ends.is_empty() && self.marks.others.is_empty() && !self.is_checkpoint
     }
 
+    /// Nobody is told what it did for that log.
+    pub(super) fn forget(&mut self, id: TopicPartition) {
+        self.marks.ends.remove(&id);
+        self.marks.others.retain(|mark| !matches!(mark, Mark::LogStart(of, _) | Mark::Compacted(of) if *of == id));
+        if let Some(points) = &mut self.points {
+            points.remove(&id);
+        }
+    }
+
     /// Versions of the catalog in it.
     pub(super) fn catalogs(&self) -> impl Iterator<Item = u64> {
         self.marks

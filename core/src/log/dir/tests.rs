@@ -107,6 +107,31 @@ fn a_name_is_free_again_only_once_what_had_it_is_gone() {
 }
 
 #[test]
+fn what_is_under_way_of_a_removed_log_says_nothing_of_the_next_one() {
+    let id = TopicPartition { topic: TopicId([1; 16]), partition: 0 };
+    let other = TopicPartition { partition: 1, ..id };
+    let (mut dir, mut world) = new_dir(Disk::default());
+    dir.add_log(id, "a-0".into(), 0, 5);
+    dir.add_log(other, "a-1".into(), 0, 0);
+    dir.checkpoint();
+    dir.set_log_start(id, 2);
+    dir.enqueue([append("a-0/x", 0, b"in flight")], Some(Mark::LogEnd(id, 7)), true);
+    dir.issue(&mut world.turn());
+    dir.enqueue([append("a-0/x", 9, b"queued")], Some(Mark::LogEnd(id, 9)), true);
+    dir.enqueue([], Some(Mark::Compacted(id)), true);
+    dir.enqueue([append("a-1/x", 0, b"stays")], Some(Mark::LogEnd(other, 1)), true);
+    // The partition moves away and back.
+    dir.remove_log(id);
+    dir.add_log(id, "a-0".into(), 0, 0);
+    let mut told = Vec::new();
+    while let Some(CommitOutcome::Committed(marks)) = step(&mut dir, &mut world) {
+        told.extend(marks);
+        assert_eq!((dir.durable_log_start(id), dir.recovery_point(id), dir.durable_end(id)), (0, 0, 0));
+    }
+    assert_eq!(told, [Mark::LogEnd(other, 1)]);
+}
+
+#[test]
 fn a_failed_commit_takes_the_queue_along_and_what_must_be_is_tried_again() {
     let (mut dir, mut world) = new_dir(Disk::default());
     let epoch = dir.epoch();

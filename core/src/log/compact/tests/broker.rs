@@ -110,26 +110,28 @@ impl Broker {
         let known = (self.dir.compacted_to(ID), self.log.last_stable_offset(self.log.committed_end()));
         let mut running = Compaction::begin(&mut self.world.turn(), &self.log, &self.config, known, key_bytes)?;
         loop {
-            let step = running.go_on(&mut self.world.turn(), &mut self.dir, &mut self.log, &self.config);
-            match step {
-                Step::Working => {}
+            match self.step(&mut running)? {
+                Step::Working => after_each_call(self),
                 Step::Done(to) => {
                     self.dir.note_compacted(ID, to);
                     return self.settle().then_some(to);
                 }
                 Step::GivenUp { .. } => return None,
             }
-            self.dir.issue(&mut self.world.turn());
-            self.world.next_call()?;
-            let input = self.world.perform()?;
-            if let Some((io, bytes)) = self.take(input)
-                && running.is_loading(io)
-                && running.on_loaded(&mut self.dir, bytes.as_ref()) != Step::Working
-            {
-                return None;
-            }
-            after_each_call(self);
         }
+    }
+
+    /// It goes on, and storage does one call. `None`: power was lost.
+    pub fn step(&mut self, running: &mut Compaction) -> Option<Step> {
+        let step = running.go_on(&mut self.world.turn(), &mut self.dir, &mut self.log, &self.config);
+        if step != Step::Working {
+            return Some(step);
+        }
+        self.dir.issue(&mut self.world.turn());
+        self.world.next_call()?;
+        let input = self.world.perform()?;
+        let loaded = self.take(input).filter(|(io, _)| running.is_loading(*io));
+        Some(loaded.map_or(Step::Working, |(_, bytes)| running.on_loaded(&mut self.dir, bytes.as_ref())))
     }
 
     pub fn batches(&self) -> Vec<Batch> {
