@@ -107,6 +107,7 @@ fn what_is_wrong_is_said_in_one_line() {
         ("ottla 1\nheal\nvisitors 2", "line 3: `visitors` is a setting, and settings stand before the script"),
         ("ottla 1\nvisitors 2\nseed 1", "line 3: `seed` comes before what it draws"),
         ("ottla 1\nvisitors 2\nvisitors 3", "line 3: `visitors` is said twice"),
+        ("ottla 1\nconfig num.partitions=2\nconfig num.partitions=3", "line 3: `config num.partitions` is said twice"),
         ("ottla 1\nconfig a=b", "line 2: no broker takes `b` as `a`"),
         ("ottla 1\nconfig log.flush.interval.messages=2", "line 2: log.flush.interval.messages is the setting `row`'s"),
         ("ottla 1\nconfig num.io.threads=2000000000", "line 2: no broker takes `2000000000` as `num.io.threads`"),
