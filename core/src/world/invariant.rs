@@ -85,6 +85,8 @@ pub struct Invariants {
     /// Of every log there ever was: a deletion that is not durable comes undone.
     /// Each broker keeps its own.
     ghosts: SortedMap<(u32, TopicPartition), Ghost>,
+    /// The names of those that were made and not deleted.
+    topics: SortedMap<TopicId, String>,
     quorum: QuorumGhost,
     replication: ReplicationGhost,
     letting_go: LettingGo,
@@ -115,6 +117,7 @@ impl Invariants {
             row: swarm.row,
             violation: None,
             ghosts: SortedMap::new(),
+            topics: SortedMap::new(),
             quorum: QuorumGhost::new(swarm),
             servers: swarm.brokers,
             replication: ReplicationGhost::new(swarm),
@@ -288,6 +291,9 @@ impl Invariants {
         self.suspect(server, Evidence::None);
         self.damage.forget(server);
         self.ghosts.retain(|(of, _), _| *of != server);
+        if self.servers == 1 {
+            self.topics.clear();
+        }
         self.quorum.forget(server);
         self.damage.is_none()
     }
@@ -323,8 +329,8 @@ impl Invariants {
         for partition in topics.partitions.iter() {
             let id = partition.id();
             let log = partition.log();
-            // A follower that begins anew has nothing yet: where it begins may be forgotten.
-            let has_nothing = !partition.is_led() && log.log_start_offset() == log.log_end_offset();
+            // A follower that begins anew has nothing until its first commit: where it begins may be forgotten.
+            let has_nothing = !partition.is_led() && log.log_start_offset() >= log.committed_end();
             let promised = match (loss, self.row) {
                 _ if has_nothing => 0,
                 (Loss::Nothing, _) => partition.log().committed_end(),

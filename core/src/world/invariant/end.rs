@@ -9,7 +9,7 @@ use crate::{
         history::{History, Key},
         server::Server,
         swarm::Swarm,
-        visitor::Visitor,
+        visitor::{Visitor, topic_name},
     },
 };
 
@@ -126,7 +126,7 @@ impl Invariants {
         self.expect_group_read(now, swarm, servers);
         if !self.are_decisions_kept() {
             self.mark("something was lost or damaged, as it may be");
-        } else if history.transfers().next().is_some() {
+        } else if history.transfers().next().is_some() && !self.is_left_to_nobody(servers, |_| true) {
             self.mark("transactions were checked to their ends");
             let result = transactions::check_ended(swarm, servers, history);
             self.expect(now, result);
@@ -148,24 +148,29 @@ impl Invariants {
         let was_unknown = |key, earlier, later| {
             partition_of(servers, key).is_some_and(|id| self.beginnings.was_unknown(id, earlier, later))
         };
-        let anomalies = history.check(|key| self.has_lost(servers, key), |value| swarm.key_of(value), was_unknown);
+        let anomalies = history.check(|key| self.has_lost(key), |value| swarm.key_of(value), was_unknown);
         if let Some(first) = anomalies.first() {
             self.violated(now, first.code, format!("{} ({} in all)", first.what, anomalies.len()));
         }
     }
 
-    fn has_lost(&self, servers: &[Server], key: Key) -> bool {
-        let id = partition_of(servers, key);
-        self.replication.losses.has_lost(|lost| Some(lost) == id)
+    fn has_lost(&self, key: Key) -> bool {
+        // By name: a topic that was lost as a whole has another id by now, or none.
+        let name = topic_name(key.topic);
+        let is_meant = |lost: TopicPartition| self.topics.get(&lost.topic) == Some(&name);
+        self.replication.losses.has_lost(|lost| lost.partition == key.partition && is_meant(lost))
+    }
+
+    /// Whether a partition that `is_meant` waits for an operator (`eligible.rs`): nobody reads it, and no transaction ends in it.
+    fn is_left_to_nobody(&self, servers: &[Server], is_meant: impl Fn(TopicPartition) -> bool) -> bool {
+        let Some(image) = in_sync::controller(servers) else { return false };
+        image.topics().partitions().any(|(id, _)| is_meant(id) && self.quorum.clearings.has_left_nobody(image, id))
     }
 
     /// R1: what was acknowledged has been read once more. L3: `acks=all` succeeds where enough replicas are in sync.
     fn check_last_calls(&self, servers: &[Server], history: &History) -> Checked {
-        let is_forgotten = |key| {
-            let found = in_sync::controller(servers).zip(partition_of(servers, key));
-            found.is_some_and(|(image, id)| self.quorum.clearings.has_left_nobody(image, id))
-        };
-        if let Some(key) = history.unread().find(|key| !self.has_lost(servers, *key) && !is_forgotten(*key)) {
+        let is_forgotten = |key| self.is_left_to_nobody(servers, |id| Some(id) == partition_of(servers, key));
+        if let Some(key) = history.unread().find(|key| !self.has_lost(*key) && !is_forgotten(*key)) {
             let decided = partition_of(servers, key).and_then(|id| in_sync::controller(servers)?.partition(id));
             return Err((
                 "unseen",

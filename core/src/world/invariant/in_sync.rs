@@ -46,13 +46,24 @@ pub(super) fn check(servers: &[Server], controller: Option<&Image>, leader: &Par
     Ok(())
 }
 
+/// A replica is in sync again.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Joined {
+    pub id: TopicPartition,
+    /// By its server.
+    pub leader: u32,
+    /// In which it joined: where that completes a reassignment, the next one begins at once.
+    pub epoch: Option<LeaderEpoch>,
+    pub replica: BrokerId,
+}
+
 /// R9: a replica that has joined is of a broker that may, and has what the leader's epoch began with.
-pub(super) fn check_joined(servers: &[Server], server: &Server, id: TopicPartition, replica: BrokerId) -> Checked {
-    let topics = server.node.as_ref().and_then(|node| node.topics());
+pub(super) fn check_joined(servers: &[Server], Joined { id, leader, epoch, replica }: Joined) -> Checked {
+    let topics = servers[leader as usize].node.as_ref().and_then(|node| node.topics());
     let leader = topics.and_then(|topics| topics.partitions.get(id));
-    let Some(start) = leader.and_then(Partition::epoch_start) else { return Ok(()) };
+    let Some((leader, start)) = leader.zip(leader.and_then(Partition::epoch_start)) else { return Ok(()) };
     let end = servers.get(replica.0 as usize - 1).and_then(|server| log_in(server, id)).map(|log| log.log_end_offset());
-    if let Some(end) = end.filter(|end| *end < start) {
+    if let Some(end) = end.filter(|end| *end < start && epoch == Some(leader.leader_epoch())) {
         return Err((
             "R9",
             format!("{id:?}: {replica} has joined with a log up to {end}, and the epoch began at {start}"),

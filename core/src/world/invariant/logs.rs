@@ -9,6 +9,7 @@ use super::{
     letting_go::Move,
 };
 use crate::{
+    controller::Catalog,
     ids::{BrokerId, Offset, RequestId, TopicId, TopicPartition},
     log::Log,
     time::Instant,
@@ -42,6 +43,7 @@ impl Invariants {
             Event::LogTruncated { topic, partition, to, .. } => {
                 let id = TopicPartition { topic, partition };
                 self.replication.on_shortened(id);
+                self.transactions.forget((index, server.life, id));
                 let is_shown = self.ghost(index, id).on_truncated(to);
                 if is_shown && self.has_failed.get(&index) != Some(&true) && !self.damage.is_in_log(server, id) {
                     let result = self.replication.on_shown_truncated(id, to);
@@ -66,19 +68,20 @@ impl Invariants {
             }
             Event::LogCreated { topic, partition } => {
                 let id = TopicPartition { topic, partition };
-                let is_damaged = self.damage.is_in_log(server, id);
-                if self.ghost(index, id).end() > 0 {
-                    self.replication.on_shortened(id);
-                }
-                let result = self.ghost(index, id).on_created(id, is_damaged);
+                let result = self.on_made_anew(server, id, self.damage.is_in_log(server, id));
                 self.expect(now, result);
             }
+            Event::TopicCreated { topic, .. } => {
+                let found = server.node.as_ref().and_then(|node| node.topics()?.catalog.topic(topic));
+                self.topics.extend(found.map(|found| (topic, found.name.clone())));
+            }
+            Event::TopicDeleted { topic } => _ = self.topics.remove(&topic),
             Event::BatchesReplicated { topic, partition, from, to, .. } => {
                 let result = self.on_replicated(server, TopicPartition { topic, partition }, from, to);
                 self.expect(now, result);
             }
             Event::IsrExpanded { topic, partition, replica } => {
-                self.replication.on_joined(index, TopicPartition { topic, partition }, BrokerId(replica));
+                self.replication.on_joined(server, TopicPartition { topic, partition }, BrokerId(replica));
             }
             Event::LeaderChanged { topic, partition, epoch, leader } => {
                 let result = self.replication.on_leader(server, TopicPartition { topic, partition }, epoch, leader);
@@ -86,6 +89,24 @@ impl Invariants {
             }
             _ => {}
         }
+    }
+
+    /// Nothing is left of a log that the server may have had.
+    fn on_made_anew(&mut self, server: &Server, id: TopicPartition, is_damaged: bool) -> Checked {
+        let index = index_of(server);
+        if self.ghost(index, id).end() > 0 {
+            self.replication.on_shortened(id);
+        }
+        self.transactions.forget((index, server.life, id));
+        self.ghost(index, id).on_created(id, is_damaged)
+    }
+
+    /// S1: a broker without a quorum takes records of a topic at once, and may end before its catalog is durable.
+    fn check_topics_found(&mut self, server: &Server, catalog: &Catalog) -> Checked {
+        let index = index_of(server);
+        let is_gone = |id: &TopicPartition| self.topics.contains_key(&id.topic) && catalog.topic(id.topic).is_none();
+        let gone: Vec<_> = self.ghosts.keys().filter(|(of, id)| *of == index && is_gone(id)).copied().collect();
+        gone.into_iter().try_for_each(|(_, id)| self.on_made_anew(server, id, self.damage.is_on(index)))
     }
 
     fn on_log_start(&mut self, now: Instant, server: &Server, id: TopicPartition, to: Offset) -> Checked {
@@ -154,6 +175,10 @@ impl Invariants {
     pub(super) fn on_opened(&mut self, now: Instant, server: &Server) {
         self.mark("opened");
         let Some(topics) = server.node.as_ref().and_then(|node| node.topics()) else { return };
+        if topics.catalog.image().is_none() {
+            let result = self.check_topics_found(server, &topics.catalog);
+            self.expect(now, result);
+        }
         let ids: Vec<TopicPartition> = topics.partitions.iter().map(|partition| partition.id()).collect();
         for id in ids {
             let log = log_in(server, id);

@@ -7,7 +7,8 @@ mod tests;
 use super::{
     Checked,
     ghost::{Kept, batches_between, log_in},
-    in_sync,
+    in_sync::{self, Joined},
+    index_of,
     losses::Losses,
 };
 use crate::{
@@ -42,7 +43,7 @@ pub(super) struct ReplicationGhost {
     /// Partitions whose leader, by its server, moved the watermark or got another in-sync set in this step.
     touched: SortedSet<(TopicPartition, u32)>,
     /// Replicas that joined the in-sync set of such a partition in this step.
-    joined: Vec<(TopicPartition, u32, BrokerId)>,
+    joined: Vec<Joined>,
 }
 
 impl ReplicationGhost {
@@ -130,9 +131,10 @@ impl ReplicationGhost {
         }
     }
 
-    pub fn on_joined(&mut self, server: u32, id: TopicPartition, replica: BrokerId) {
-        self.joined.push((id, server, replica));
-        self.touched.insert((id, server));
+    pub fn on_joined(&mut self, server: &Server, id: TopicPartition, replica: BrokerId) {
+        let epoch = self.epochs.get(&(server.id, id)).map(|(_, epoch)| *epoch);
+        self.joined.push(Joined { id, leader: index_of(server), epoch, replica });
+        self.touched.insert((id, index_of(server)));
     }
 
     /// R2, R5, R6, R9 of what was touched since. `is_damaged`: of a server, whose replicas stay suspect.
@@ -141,8 +143,8 @@ impl ReplicationGhost {
             return Ok(());
         }
         let controller = in_sync::controller(servers);
-        for (id, index, replica) in std::mem::take(&mut self.joined) {
-            in_sync::check_joined(servers, &servers[index as usize], id, replica)?;
+        for joined @ Joined { id, replica, .. } in std::mem::take(&mut self.joined) {
+            in_sync::check_joined(servers, joined)?;
             let (server, end) = (replica.0 as u32 - 1, self.committed.get(&id).map_or(0, |committed| committed.end));
             if in_sync::is_back(servers, id, replica, end) && !is_damaged(server) {
                 self.losses.clear(id, server);

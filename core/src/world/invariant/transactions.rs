@@ -39,9 +39,7 @@ impl TransactionGhost {
                 return Err(("T2", format!("{place:?}: stable up to {stable}, beyond the high watermark")));
             }
             let before = self.stable.insert(place, (epoch, stable)).filter(|before| before.0 == epoch);
-            // What storage did not take is gone again.
-            let log_end = partition.log().log_end_offset();
-            if before.is_some_and(|before| before.1.min(log_end) > stable) {
+            if before.is_some_and(|before| before.1 > stable) {
                 return Err(("T2", format!("{place:?}: the last stable offset falls from {before:?} to {stable}")));
             }
             self.check_open(place, partition)?;
@@ -56,6 +54,13 @@ impl TransactionGhost {
             }
         }
         Ok(())
+    }
+
+    /// A log has lost its end, and perhaps markers with it: storage did not take it, or the leader does not have it.
+    pub fn forget(&mut self, place: Place) {
+        self.stable.remove(&place);
+        self.open.remove(&place);
+        self.coordinators.retain(|(of, _), _| *of != place);
     }
 
     /// T2: what is stable is decided, and every in-sync replica knows how (T06).

@@ -65,8 +65,9 @@ impl Seen {
         if is_same && self.epoch < before.epoch || self.epoch < now.epoch {
             return Err(("Q5", format!("from epoch {} to {}, and {now:?} is durable", before.epoch, self.epoch)));
         }
-        // Q4: what was durable is there after any restart.
-        match self.life != before.life && self.end < before.synced_end {
+        // Q4: what was durable is there after any restart, unless the leader's snapshot was about to take its place.
+        let is_replaced = self.start == self.end && self.start > before.start.max(before.high_watermark);
+        match self.life != before.life && self.end < before.synced_end && !is_replaced {
             true => Err(("Q4", format!("{} was durable, and the log ends at {}", before.synced_end, self.end))),
             false => Ok(()),
         }
