@@ -48,16 +48,20 @@ impl Invariants {
             self.has_group_read = true;
             self.mark("group read to its end");
         }
-        self.has_group_read || !self.must_group_read(swarm)
+        self.has_group_read || !self.must_group_read(swarm, servers)
     }
 
     /// Readers of what is committed wait for every transaction's end, and there is none of one whose coordinator lost it.
-    fn must_group_read(&self, swarm: &Swarm) -> bool {
-        self.damage.is_none() && (swarm.movers == 0 || self.are_decisions_kept())
+    fn must_group_read(&self, swarm: &Swarm, servers: &[Server]) -> bool {
+        self.damage.is_none() && (swarm.movers == 0 || self.are_decisions_kept()) && !self.is_coordinator_lost(servers)
+    }
+
+    fn is_coordinator_lost(&self, servers: &[Server]) -> bool {
+        self.replication.losses.has_lost(|_| true) && in_sync::is_coordinator_lost(servers)
     }
 
     fn expect_group_read(&mut self, now: Instant, swarm: &Swarm, servers: &[Server]) {
-        if !self.has_group_read && self.must_group_read(swarm) {
+        if !self.has_group_read && self.must_group_read(swarm, servers) {
             let result = groups::check_read(swarm, servers).map(|_| ());
             self.expect(now, result);
         }
@@ -87,7 +91,7 @@ impl Invariants {
             self.mark("a coordinator cannot read its log");
             return true;
         }
-        if self.replication.losses.has_lost(|_| true) && in_sync::is_coordinator_lost(servers) {
+        if self.is_coordinator_lost(servers) {
             self.mark("a coordinator waits for an unclean election");
             // Nobody has asked before how much all are to know, and the metadata log grows all the time.
             let result = quorum::check_settled(servers, 0).and_then(|()| self.check_partitions_settled(now, servers));
