@@ -34,7 +34,7 @@ pub(super) struct Cleaner {
     /// When logs are looked through again.
     look_at: Option<Instant>,
     last: Option<TopicPartition>,
-    /// Damaged: they stay as they are until the next start.
+    /// Damaged: they stay as they are until the next start, or until they go.
     uncleanable: SortedSet<TopicPartition>,
 }
 
@@ -55,6 +55,11 @@ impl Default for Cleaner {
 impl Cleaner {
     pub fn next_deadline(&self, dir: &LogDir) -> Option<Instant> {
         self.look_at.filter(|_| self.running.is_none() && dir.state() == DirState::Online)
+    }
+
+    /// The log is removed. The partition's next one here, if it comes back, is another.
+    pub fn forget(&mut self, id: TopicPartition) {
+        self.uncleanable.remove(&id);
     }
 
     fn on_step(&mut self, now: Instant, dir: &mut LogDir, step: Step) {

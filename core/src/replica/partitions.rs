@@ -50,6 +50,7 @@ impl Partitions {
     pub fn take(&mut self, id: TopicPartition) -> Option<Partition> {
         let partition = self.partitions.remove(&id)?;
         self.replication.move_fetcher(id, partition.followed(), None);
+        self.cleaner.forget(id);
         Some(partition)
     }
 

@@ -1,8 +1,10 @@
 //! S2, S5: bytes at rest that changed, were cut off or are gone. A dir then opens with all that it held, or refuses to
 //! in words; what is read is what was appended, or an error. Nothing panics.
 
+use std::sync::Arc;
+
 use super::{
-    broker::{Broker, logs_of, topics_of},
+    broker::{Broker, config, logs_of, topics_of},
     crash::in_case,
     model::Model,
     script::{SCRIPT, take},
@@ -16,7 +18,8 @@ use crate::{
         layout::LogFile,
         tests::{check, disk::Disk, world::World},
     },
-    record::Batch,
+    record::{Batch, BatchBuilder, Compression},
+    replica::Partition,
     rng::Rng,
     sorted::SortedMap,
 };
@@ -208,4 +211,37 @@ fn leader_epochs_are_those_of_the_batches_whatever_their_checkpoint_says() {
             });
         }
     }
+}
+
+/// Moving a replica away and back is how an operator mends it.
+#[test]
+fn a_damaged_log_is_not_compacted_and_the_one_that_takes_its_place_is() {
+    let mut broker = Broker::new(1);
+    broker.create("t", 1, true, 400);
+    let id = broker.partitions.iter().next().unwrap().id();
+    let mut config = config(true, 400);
+    config.set("cleanup.policy", "compact").unwrap();
+    let is_compacted = [true, false].map(|is_damaged| {
+        broker.turn(|turn, partitions, dir| {
+            partitions.take(id).unwrap().remove(turn, dir);
+            partitions.insert(Partition::create(turn, dir, id, "t", Arc::new(config.clone())));
+        });
+        for _ in 0..6 {
+            let mut batch = BatchBuilder::new(Compression::None);
+            batch.append(broker.world.now.wall, Some(b"key"), Some(&[7; 200]), &[]);
+            broker.append(id, batch.finish(None)).unwrap();
+        }
+        assert!(broker.settle());
+        if is_damaged {
+            broker.world.disk.damage(&layout::path("t-0", LogFile::Log(0)), |bytes| bytes[100] ^= 1);
+        }
+        // The cleaner goes on behind the log that had the last turn, and then begins at the front.
+        for _ in 0..2 {
+            broker.world.pass(60_000);
+            broker.end_turn();
+            assert!(broker.settle());
+        }
+        broker.dir.compacted_to(id) > 0
+    });
+    assert_eq!(is_compacted, [false, true]);
 }
