@@ -149,6 +149,9 @@ impl Ghost {
         }
         // Of a topic that was deleted within the step, or cut off again, nothing is left to be seen.
         let Some(log) = log_in(server, id).filter(|log| log.log_end_offset() >= to) else { return Ok(()) };
+        if log.committed_end() > from {
+            return Err(("S1", format!("{id:?}: it takes {from} for committed, of which storage has not heard yet")));
+        }
         let start = log.log_start_offset();
         self.is_internal = is_internal(server, id);
         for kept in batches_between(server, log, id, (from.max(start), to))? {
