@@ -17,6 +17,7 @@ use crate::{
     ids::{BrokerId, LeaderEpoch, Offset},
     node::cluster::Cluster,
     quorum::{METADATA_PARTITION, Quorum, Role},
+    record::Batch,
     runs::Runs,
     sorted::SortedMap,
     time::Instant,
@@ -45,6 +46,8 @@ pub(super) struct QuorumGhost {
     /// As they were first committed, from offset 0.
     committed: Runs<ghost::Kept>,
     committed_end: Offset,
+    /// What the leader of each epoch had beyond that when it was last seen.
+    proposed: SortedMap<LeaderEpoch, Vec<Batch>>,
     pub clearings: Clearings,
     /// What the image came to at the newest offsets.
     images: SortedMap<Offset, u64>,
@@ -107,6 +110,12 @@ impl QuorumGhost {
         self.check_epoch(now, server.id, before, found)?;
         self.check_leader(server, cluster, found)?;
         self.check_high_watermark(servers, server, before, found)?;
+        if found.is_leader {
+            let (mut proposed, range) =
+                (Vec::new(), (METADATA_PARTITION, self.committed_end.max(found.start), found.end));
+            ghost::walk(server, cluster.log().log(), range, |batch| proposed.push(batch))?;
+            self.proposed.insert(found.epoch, proposed);
+        }
         self.check_image(cluster, before, found)
     }
 
@@ -264,13 +273,16 @@ impl QuorumGhost {
             return Ok(());
         }
         let log = cluster.log().log();
+        // Nobody sees what a leader commits in the turn in which it stops, and its snapshot may have taken the place of that.
+        if let Some(snapshot) = cluster.log().latest_snapshot().filter(|last| last.offset > self.committed_end) {
+            let proposed = self.proposed.remove(&snapshot.epoch).unwrap_or_default();
+            proposed.iter().for_each(|batch| self.take_committed(batch, snapshot.offset));
+        }
         ghost::walk(server, log, (METADATA_PARTITION, self.committed_end, to), |batch| {
-            if batch.header().base_offset < to {
-                self.committed.push(ghost::Kept::of(batch.header()));
-                self.clearings.on_committed(&batch);
-            }
+            self.take_committed(&batch, to)
         })?;
         self.committed_end = to;
+        self.proposed.retain(|_, batches| batches.last().is_some_and(|last| last.header().last_offset() >= to));
         let Some(last) = self.committed.last() else { return Ok(()) };
         let is_other = |index: u32| {
             let server = &servers[index as usize];
@@ -288,6 +300,14 @@ impl QuorumGhost {
         match holders > self.voters / 2 {
             true => Ok(()),
             false => Err(("Q4", format!("{to} is committed, and durable on {holders} of {}", self.voters))),
+        }
+    }
+
+    fn take_committed(&mut self, batch: &Batch, to: Offset) {
+        if (self.committed_end..to).contains(&batch.header().base_offset) {
+            self.committed.push(ghost::Kept::of(batch.header()));
+            self.committed_end = batch.header().last_offset() + 1;
+            self.clearings.on_committed(batch);
         }
     }
 
