@@ -189,8 +189,7 @@ impl MetadataLog {
 
     pub fn on_question(&mut self, turn: &mut Turn<'_>, dir: &mut LogDir, request: RequestId, question: Question) {
         if !self.is_member() {
-            let answer = Answer { standing: self.standing(), said: Err(ErrorCode::KafkaStorageError) };
-            return self.told.push(Told::Answer { request, answer });
+            return self.answer(request, Err(ErrorCode::KafkaStorageError));
         }
         self.step(turn, dir, |quorum, scene| quorum.on_question(scene, request, question));
     }
@@ -313,13 +312,11 @@ impl MetadataLog {
     /// not go on in an epoch whose records others may have (S3, Q2).
     fn on_failed_commit(&mut self, turn: &mut Turn<'_>, dir: &mut LogDir, state: DirState) {
         let held = self.quorum().map(Quorum::unanswered).unwrap_or_default();
-        for request in held.into_iter().chain(self.acts.iter().filter_map(Act::request)) {
-            let answer = Answer { standing: self.standing(), said: Err(ErrorCode::KafkaStorageError) };
-            self.told.push(Told::Answer { request, answer });
+        for request in held.into_iter().chain(std::mem::take(&mut self.acts).iter().filter_map(Act::request)) {
+            self.answer(request, Err(ErrorCode::KafkaStorageError));
         }
         self.give_up_change();
         self.cut = None;
-        self.acts.clear();
         self.persisting.clear();
         self.snapshots.give_up(dir);
         if !matches!(state, DirState::Offline(_)) {

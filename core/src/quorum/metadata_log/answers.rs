@@ -85,7 +85,14 @@ impl MetadataLog {
             (What::Records { .. }, None) => Err(ErrorCode::KafkaStorageError),
             (What::Snapshot { .. }, _) => Err(ErrorCode::SnapshotNotFound),
         };
-        let standing = self.standing();
+        self.answer(request, said);
+    }
+
+    /// An answer that does not wait for storage, as the quorum's own do. Q5: it tells of no epoch that is not durable. That one may
+    /// never come about, and an observer that went there would be refused by everybody until the next election.
+    pub(super) fn answer(&mut self, request: RequestId, said: Result<Said, ErrorCode>) {
+        let durable = Standing { epoch: self.durable.epoch, leader: None };
+        let standing = if self.persisting.is_empty() { self.standing() } else { durable };
         self.told.push(Told::Answer { request, answer: Answer { standing, said } });
     }
 }

@@ -8,7 +8,7 @@ use crate::{
     error::ErrorCode,
     ids::*,
     log::LogDir,
-    quorum::{Answer, ReplicaKey, Said, Voters},
+    quorum::{ReplicaKey, Said, Voters},
     record::{
         Batch,
         internal::{
@@ -277,7 +277,6 @@ impl MetadataLog {
     }
 
     fn told_of_change(&mut self, request: RequestId, changed: Result<(), ErrorCode>) {
-        let answer = Answer { standing: self.standing(), said: changed.map(|()| Said::Heard) };
-        self.told.push(Told::Answer { request, answer });
+        self.answer(request, changed.map(|()| Said::Heard));
     }
 }

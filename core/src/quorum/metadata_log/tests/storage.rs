@@ -4,7 +4,7 @@ use super::net::key;
 use crate::{
     config::TopicConfig,
     effect::{Input, WriteOp},
-    error::Fatal,
+    error::{ErrorCode, Fatal},
     ids::*,
     log::{
         Identity, Log, LogDir, Opened, Origin, Recovery, RecoveryStep, layout,
@@ -66,6 +66,30 @@ fn commit_all(world: &mut World, dir: &mut LogDir) {
         dir.on_committed(&mut world.turn(), io);
         dir.issue(&mut world.turn());
     }
+}
+
+/// Q5.
+#[test]
+fn nobody_hears_of_an_epoch_whose_commit_fails() {
+    let mut world = World::new(1);
+    let mut opened = open(&mut world, &identity(Some("c"), 1)).unwrap();
+    let found = FoundLog::new(opened.logs.remove(0), opened.member.take().unwrap()).unwrap();
+    let (dir, voters) = (&mut opened.dir, Voters::new([key(0)]));
+    let mut log = MetadataLog::open(&mut world.turn(), dir, found, (key(0), voters), QuorumOptions::default());
+    world.pass(10_000);
+    log.on_tick(&mut world.turn(), dir);
+    assert_eq!((log.standing().epoch, log.durable().epoch), (1, 0));
+    log.take_told();
+    let from = LogPosition { epoch: 0, offset: 0 };
+    let fetch = Question::Fetch { epoch: 0, replica: key(1), from, high_watermark: 0 };
+    log.on_question(&mut world.turn(), dir, RequestId(7), fetch);
+    dir.issue(&mut world.turn());
+    world.disk.capacity = Some(0);
+    let Some(Input::Failed { io, why }) = world.perform() else { panic!("the disk is full") };
+    let outcome = dir.on_failed(&mut world.turn(), io, why).unwrap();
+    log.on_outcome(&mut world.turn(), dir, &outcome);
+    let answer = Answer { standing: Standing { epoch: 0, leader: None }, said: Err(ErrorCode::KafkaStorageError) };
+    assert_eq!(log.take_told().first(), Some(&Told::Answer { request: RequestId(7), answer }));
 }
 
 /// Thousands of new partitions are no work for storage, which the metadata log shares. One that begins behind 0 is there all
