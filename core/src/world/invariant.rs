@@ -85,7 +85,7 @@ pub struct Invariants {
     /// Of every log there ever was: a deletion that is not durable comes undone.
     /// Each broker keeps its own.
     ghosts: SortedMap<(u32, TopicPartition), Ghost>,
-    /// The names of those that were made and not deleted.
+    /// The name of each topic that was made and not deleted.
     topics: SortedMap<TopicId, String>,
     quorum: QuorumGhost,
     replication: ReplicationGhost,
@@ -249,6 +249,11 @@ impl Invariants {
             // Before anything else happens to its logs.
             Event::BrokerStarted {} => self.on_opened(now, server),
             Event::RequestReceived { .. } => self.messages += 1,
+            Event::TopicCreated { topic, .. } => {
+                let found = server.node.as_ref().and_then(|node| node.topics()?.catalog.topic(topic));
+                self.topics.extend(found.map(|found| (topic, found.name.clone())));
+            }
+            Event::TopicDeleted { topic } => _ = self.topics.remove(&topic),
             Event::CompactionBegun { topic, partition, .. } => {
                 self.on_compaction_begun(now, server, TopicPartition { topic, partition });
             }
@@ -292,6 +297,7 @@ impl Invariants {
         self.damage.forget(server);
         self.ghosts.retain(|(of, _), _| *of != server);
         if self.servers == 1 {
+            // Their names are free for others, of which nothing is lost.
             self.topics.clear();
         }
         self.quorum.forget(server);

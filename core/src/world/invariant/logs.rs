@@ -71,11 +71,6 @@ impl Invariants {
                 let result = self.on_made_anew(server, id, self.damage.is_in_log(server, id));
                 self.expect(now, result);
             }
-            Event::TopicCreated { topic, .. } => {
-                let found = server.node.as_ref().and_then(|node| node.topics()?.catalog.topic(topic));
-                self.topics.extend(found.map(|found| (topic, found.name.clone())));
-            }
-            Event::TopicDeleted { topic } => _ = self.topics.remove(&topic),
             Event::BatchesReplicated { topic, partition, from, to, .. } => {
                 let result = self.on_replicated(server, TopicPartition { topic, partition }, from, to);
                 self.expect(now, result);
