@@ -88,7 +88,7 @@ impl MetadataLog {
         self.answer(request, said);
     }
 
-    /// An answer that does not wait for storage, as the quorum's own do. Q5: it tells of no epoch that is not durable. That one may
+    /// Q5: the quorum's own answers wait for storage. This one does not, and so tells of no epoch that is not durable: that may
     /// never come about, and an observer that went there would be refused by everybody until the next election.
     pub(super) fn answer(&mut self, request: RequestId, said: Result<Said, ErrorCode>) {
         let durable = Standing { epoch: self.durable.epoch, leader: None };

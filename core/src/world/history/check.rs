@@ -68,7 +68,7 @@ impl Standing {
 
 impl History {
     /// Everything in it that may not be. Of a log that `has_lost` records, as it may, only the order within a poll is checked.
-    /// `was_unknown`: what is at the one offset, to the replica that appended at the other.
+    /// `was_unknown`: whether the replica that appended at the second offset never had what is at the first.
     pub fn check(
         &self,
         has_lost: impl Fn(Key) -> bool,
