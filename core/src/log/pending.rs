@@ -25,7 +25,12 @@ pub(super) struct Pending {
 impl Log {
     /// Something of it is on its way to storage.
     pub fn has_pending(&self) -> bool {
-        !self.pending.is_empty() || self.swap.is_some()
+        self.is_appending() || self.swap.is_some()
+    }
+
+    /// Records of it are, or a new segment: that may be taken back.
+    pub fn is_appending(&self) -> bool {
+        !self.pending.is_empty()
     }
 
     /// A commit of it is done.

@@ -80,7 +80,9 @@ impl Truncation {
             now,
         };
         if !log.producers.is_empty() {
-            truncation.snapshots = Some(log.snapshots.iter().copied().filter(|offset| *offset <= to).collect());
+            // What came after an older one is not all there any more.
+            let serves = |offset: &Offset| (log.segment_of(0).base_offset()..=to).contains(offset);
+            truncation.snapshots = Some(log.snapshots.iter().copied().filter(serves).collect());
         }
         Some(truncation)
     }

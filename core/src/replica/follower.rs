@@ -90,8 +90,10 @@ impl Partition {
     }
 
     /// Storage may still refuse what it was given, and the leader goes by what it is told: this is settled in a moment.
+    ///
+    /// Compaction does not count. It begins while a Fetch is under way, whose answer must be taken: a session tells a watermark once.
     pub(super) fn is_writing(&self) -> bool {
-        self.log.has_pending()
+        self.log.is_appending()
     }
 
     /// The leader's answer to the Fetch of this very position.

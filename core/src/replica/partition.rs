@@ -427,7 +427,9 @@ impl Partition {
     /// True if the log begins elsewhere by that.
     pub fn apply_retention(&mut self, turn: &mut Turn<'_>, dir: &mut LogDir) -> bool {
         let before = self.log.log_start_offset();
-        if !matches!(dir.state(), DirState::Offline(_)) {
+        // A cut that reads segments would take one that went meanwhile for damage. One that has not begun may wait for this room.
+        let is_cutting = matches!(self.role, Role::Follower { mending: Some(Mending::Cutting(_)), .. });
+        if !matches!(dir.state(), DirState::Offline(_)) && !is_cutting {
             self.log.retain(turn, dir, &self.config, self.high_watermark);
         }
         self.log.log_start_offset() != before

@@ -34,6 +34,7 @@
 //!   are deleted.
 //! - A topic of a session that was deleted is UNKNOWN_TOPIC_ID; Kafka has other errors for it, and tells each of its partitions.
 //! - Partitions are told in the order in which they were asked for; Kafka has those it does not know last.
+//! - A partition that a session's reader names with another leader epoch is told again, though nothing of it has changed.
 //! - Who names a topic by more than 249 bytes gets no session, and loses the one that it has.
 
 mod read;

@@ -3,12 +3,15 @@
 use super::{
     check,
     follower::{Follower, assert_holds, open},
-    world::{Fault, batch},
+    world::{Fault, batch, idempotent},
 };
 use crate::{
     effect::{Effect, StorageErrorKind},
     error::ErrorCode,
-    log::{DirState, FollowerBatches},
+    log::{
+        DirState, FollowerBatches,
+        layout::{self, LogFile},
+    },
     record::Batch,
     rng::Rng,
 };
@@ -46,6 +49,29 @@ fn a_log_that_was_cut_is_what_it_was_before_what_is_cut_off() {
         let (_, log) = open(&mut world);
         assert_holds(&log, &world.disk, &batches);
     }
+}
+
+/// R8: the snapshots that would serve cannot be loaded, and those of segments that are gone can.
+#[test]
+fn a_cut_goes_by_no_snapshot_behind_which_something_is_gone() {
+    let mut follower = Follower::new(1);
+    let now = follower.world.now.wall;
+    for sequence in 0..40 {
+        follower.give(idempotent(1, now, (7, 0, sequence)));
+        follower.give(batch(1, 1_500, now));
+    }
+    follower.settle();
+    follower.log.raise_start(&mut follower.world.turn(), &mut follower.dir, 60);
+    follower.settle();
+    follower.chill();
+    let first = follower.log.segment_of(60).base_offset();
+    assert!(follower.log.snapshots.iter().any(|offset| *offset < first));
+    for offset in follower.log.snapshots.iter().filter(|offset| **offset >= first) {
+        follower.world.disk.damage(&layout::path("one-0", LogFile::Snapshot(*offset)), |bytes| bytes[3] ^= 1);
+    }
+    assert_eq!(follower.truncate(70), 70);
+    follower.settle();
+    follower.assert_holds_what_it_was_given();
 }
 
 /// S1: whatever happens to a call of the cut or of what follows it, the log is what it was, up to the cut at least; or

@@ -62,6 +62,10 @@ impl Session {
     /// The reader wants the partition from there on.
     pub fn put(&mut self, quiet: &mut Quiet, key: FetchKey, position: FetchPosition) {
         if let Some(cached) = self.partitions.get_mut(&key) {
+            if cached.position.current_leader_epoch != position.current_leader_epoch {
+                // It did not take an answer that was under way when it heard of the new epoch.
+                cached.high_watermark = -1;
+            }
             cached.position = position;
             return self.wake(quiet, &key);
         }

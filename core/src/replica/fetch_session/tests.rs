@@ -54,6 +54,15 @@ fn a_session_goes_on_with_what_changed() {
     assert_eq!(order(partitions), [1, 3, 2], "who gave records waits for the others");
 }
 
+/// L4: a follower drops the answer to a Fetch of the epoch before, and the watermark with it.
+#[test]
+fn who_comes_with_another_leader_epoch_is_told_again() {
+    let (mut sessions, id) = opened();
+    let named = vec![(key(0), FetchPosition { current_leader_epoch: 1, ..POSITION }), (key(1), POSITION)];
+    sessions.begin(Instant(1), SessionAsk { named, ..ask(id, 1, &[], &[]) }).unwrap();
+    assert_eq!([0, 1].map(|partition| sessions.is_worth_telling(id, &key(partition), QUIET)), [true, false]);
+}
+
 #[test]
 fn what_is_quiet_is_passed_over_until_something_happens_to_it() {
     let (mut sessions, session) = opened();

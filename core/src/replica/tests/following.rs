@@ -7,8 +7,8 @@ use crate::{
     effect::StorageErrorKind,
     error::ErrorCode,
     ids::*,
-    log::tests::world::{Fault, World, batch},
-    record::Batch,
+    log::tests::world::{Fault, World, batch, idempotent},
+    record::{Batch, BatchBuilder, Compression},
     replica::{Fetched, Partitions, Peers, Placement, ReplicaFetch, ReplicaFetched, ThrottleRates},
     time::{Instant, Timestamp},
 };
@@ -161,6 +161,36 @@ fn its_next_run_begins_with_the_high_watermark() {
     assert_eq!(opened(&broker, first), (6, 0));
 }
 
+/// L4: its leader tells it once, whatever the cleaner is at when that comes.
+#[test]
+fn a_watermark_is_taken_at_every_step_of_a_compaction() {
+    let (mut broker, [first, _]) = follower();
+    let mut config = config(true, 400);
+    config.set("cleanup.policy", "compact").unwrap();
+    broker.turn(|turn, partitions, dir| partitions.get_mut(first).unwrap().reconfigure(turn, dir, Arc::new(config)));
+    let keyed = |at| {
+        let mut records = BatchBuilder::new(Compression::None);
+        records.append(Timestamp(1), Some(b"key"), Some(&[7; 200]), &[]);
+        let mut records = records.finish(None);
+        records.place(at, 0);
+        records
+    };
+    let batches: Vec<Batch> = (0..99).map(keyed).collect();
+    tell(&mut broker, first, told(&batches, 4, None));
+    broker.world.pass(60_000);
+    broker.end_turn();
+    let mut swapping = 0;
+    for high_watermark in 5..99 {
+        fetch(&mut broker).expect("it asks");
+        assert!(broker.world.next_call().is_none() || broker.step());
+        swapping += u32::from(broker.partitions.get(first).unwrap().log().has_pending());
+        let answer = ReplicaFetched { session: 7, partitions: vec![(first, told(&[], high_watermark, None))] };
+        broker.turn(|turn, partitions, dir| partitions.on_replicated(turn, dir, LEADER, answer));
+        assert_eq!(broker.partitions.get(first).unwrap().high_watermark(), high_watermark);
+    }
+    assert!(swapping > 0);
+}
+
 /// R8: what has to be read for a cut cannot be loaded for a moment.
 #[test]
 fn a_load_that_fails_cuts_nothing_off() {
@@ -181,6 +211,39 @@ fn a_load_that_fails_cuts_nothing_off() {
     assert_eq!(ends(&broker), (9, 6));
     tell(&mut broker, first, told(&[], 6, Some((0, 6))));
     assert_eq!(ends(&broker), (6, 6));
+}
+
+/// R8: retention comes while a cut reads the log.
+#[test]
+fn nothing_is_let_go_under_a_cut() {
+    let (mut broker, [first, _]) = follower();
+    let reconfigure = |broker: &mut Broker, retention: &str| {
+        let mut config = config(true, 400);
+        config.set("retention.bytes", retention).unwrap();
+        broker
+            .turn(|turn, partitions, dir| partitions.get_mut(first).unwrap().reconfigure(turn, dir, Arc::new(config)));
+    };
+    reconfigure(&mut broker, "-1");
+    let now = broker.world.now.wall;
+    let of_producer = |at| {
+        let mut records = idempotent(1, now, (7, 0, at));
+        records.place(at.into(), 0);
+        records
+    };
+    tell(&mut broker, first, told(&(0..40).map(of_producer).collect::<Vec<_>>(), 30, None));
+    // No snapshot from before the cut is kept then: all of the log is read.
+    for at in 40..43 {
+        broker.world.pass(60_000);
+        tell(&mut broker, first, told(&[of_producer(at)], 30, None));
+    }
+    broker.turn(|_, _, dir| dir.limit_memory(0));
+    fetch(&mut broker).expect("it asks");
+    let answer = ReplicaFetched { session: 7, partitions: vec![(first, told(&[], 30, Some((0, 35))))] };
+    broker.turn(|turn, partitions, dir| partitions.on_replicated(turn, dir, LEADER, answer));
+    assert!(broker.partitions.get(first).unwrap().is_mending());
+    reconfigure(&mut broker, "1500");
+    assert!(broker.settle());
+    assert_eq!(broker.partitions.get(first).unwrap().log().log_end_offset(), 35);
 }
 
 /// Its leader lost what this log had let go of: there is nothing to be cut off, and still it is to begin anew.
