@@ -135,8 +135,9 @@ impl Leader {
     pub fn on_position(&mut self, now: Instant, at: FollowerPosition, leader_end: Offset) -> bool {
         let Some(follower) = self.followers.get_mut(&at.replica) else { return false };
         let before = follower.seen;
-        // A request of an earlier run that was under way for long.
-        if before.is_some_and(|seen| seen.epoch > at.epoch) {
+        // A request of an earlier run that was under way for long. The run that is registered is always heard, as in Kafka: one
+        // Fetch with an epoch that nobody has would silence it for good.
+        if before.is_some_and(|seen| seen.epoch > at.epoch) && !self.peers.is_eligible(at.replica, at.epoch) {
             return false;
         }
         if at.log_end >= leader_end {

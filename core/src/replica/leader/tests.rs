@@ -87,6 +87,14 @@ fn a_run_of_a_broker_that_is_not_there_does_not_join() {
 }
 
 #[test]
+fn a_fetch_with_an_epoch_that_nobody_has_silences_nobody() {
+    let mut leader = leader(&[1, 2]);
+    leader.on_position(Instant(1), FollowerPosition { epoch: 1 << 40, ..at(2, 12) }, 20);
+    leader.on_position(Instant(2), at(2, 20), 20);
+    assert_eq!(leader.watermark(Instant(2), 20, 20, 1), Some(20));
+}
+
+#[test]
 fn who_falls_behind_leaves_once_the_controller_agrees() {
     let mut leader = leader(&[1, 2, 3]);
     let later = Instant(5) + LAG;
