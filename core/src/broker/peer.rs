@@ -129,7 +129,11 @@ pub struct Member {
 /// What a peer asks, by whose business it is.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Asked {
-    Quorum(Question),
+    /// With where the leader is, if that is who asks and it says so.
+    Quorum {
+        question: Question,
+        leader: Option<(BrokerId, Address)>,
+    },
     ChangeVoters(VoterChange),
     // Of the active controller.
     Register(Box<BrokerRegistrationRequest>),
@@ -187,7 +191,7 @@ pub struct Told {
 pub(super) fn read(ask: Ask, body: Bytes, member: &Member) -> Result<Result<Asked, ErrorCode>, CloseReason> {
     let question = match ask.api {
         Api::Vote => vote::question(&decode(ask, body)?, member),
-        Api::BeginQuorumEpoch => begin_quorum_epoch::question(&decode(ask, body)?, member),
+        Api::BeginQuorumEpoch => return Ok(begin_quorum_epoch::read(&decode(ask, body)?, member)),
         Api::EndQuorumEpoch => end_quorum_epoch::question(&decode(ask, body)?, member),
         Api::Fetch => fetch_metadata::question(&decode(ask, body)?, member),
         Api::FetchSnapshot => fetch_snapshot::question(&decode(ask, body)?, member),
@@ -207,7 +211,7 @@ pub(super) fn read(ask: Ask, body: Bytes, member: &Member) -> Result<Result<Aske
         }
         _ => return Err(CloseReason::UnknownApi),
     };
-    Ok(question.map(Asked::Quorum))
+    Ok(question.map(|question| Asked::Quorum { question, leader: None }))
 }
 
 fn read_change(ask: Ask, body: Bytes, member: &Member) -> Result<Result<VoterChange, ErrorCode>, CloseReason> {
@@ -380,7 +384,7 @@ fn address_of<'a>(
     mut endpoints: impl Iterator<Item = (i32, &'a str, i32)>,
 ) -> Option<(BrokerId, Address)> {
     let leader = standing.leader?;
-    let (_, host, port) = endpoints.find(|(id, ..)| *id == leader.0)?;
+    let (_, host, port) = endpoints.find(|(id, host, _)| *id == leader.0 && host.len() <= ENDPOINT_NAME_MAX)?;
     let port = u16::try_from(port).ok().filter(|port| *port > 0)?;
     Some((leader, Address { host: host.to_owned(), port }))
 }

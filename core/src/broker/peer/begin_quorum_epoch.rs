@@ -1,7 +1,8 @@
 //! BeginQuorumEpoch (key 53, versions 0–1)
 //!
 //! Behaviour
-//! - Who leads tells the voters so, again and again until each has fetched from it.
+//! - Who leads tells the voters so, again and again until each has fetched from it. It says where it is: a voter may not know yet
+//!   that it votes.
 //! - Another cluster's is INCONSISTENT_CLUSTER_ID; what is not about the metadata log INVALID_REQUEST; a leader that
 //!   means another voter is told INVALID_VOTER_KEY by the quorum.
 //!
@@ -9,7 +10,7 @@
 //! - 1 flexible, which voter is meant, the leader's address (KIP-853)
 //!
 //! Differs from Kafka
-//! - The addresses that the leader gives of itself are not kept: members know each other's, and answers name the leader's.
+//! - A member that was told at its start where the leader is goes by that.
 
 use kafka_wire::{
     BeginQuorumEpochRequest, BeginQuorumEpochResponse,
@@ -21,7 +22,7 @@ use kafka_wire_core::StrBytes;
 use super::*;
 use crate::quorum::Said;
 
-pub(super) fn question(request: &BeginQuorumEpochRequest, member: &Member) -> Result<Question, ErrorCode> {
+pub(super) fn read(request: &BeginQuorumEpochRequest, member: &Member) -> Result<Asked, ErrorCode> {
     member.check_cluster(request.cluster_id.as_deref())?;
     let topic = only(&request.topics)?;
     let partition = only(&topic.partitions)?;
@@ -29,11 +30,12 @@ pub(super) fn question(request: &BeginQuorumEpochRequest, member: &Member) -> Re
     if partition.leader_id < 0 {
         return Err(ErrorCode::InvalidRequest);
     }
-    Ok(Question::BeginQuorumEpoch {
-        epoch: check_epoch(partition.leader_epoch)?,
-        leader: BrokerId(partition.leader_id),
-        voter: member.meant(request.voter_id, partition.voter_directory_id),
-    })
+    let (epoch, leader) = (check_epoch(partition.leader_epoch)?, BrokerId(partition.leader_id));
+    let voter = member.meant(request.voter_id, partition.voter_directory_id);
+    let endpoints = request.leader_endpoints.iter().filter(|endpoint| *endpoint.name == *LISTENER_NAME);
+    let endpoints = endpoints.map(|endpoint| (leader.0, &*endpoint.host, endpoint.port.into()));
+    let question = Question::BeginQuorumEpoch { epoch, leader, voter };
+    Ok(Asked::Quorum { question, leader: address_of(standing(epoch, leader.0), endpoints) })
 }
 
 /// The request that asks it, in the latest version.

@@ -21,6 +21,8 @@ use crate::{
     turn::Turn,
 };
 
+/// P3: whose address is kept. Far more than a controller registers, and anybody may say that it leads.
+const PEERS_MAX: usize = 10_000;
 /// Errands that wait for one peer's connection at most.
 const WAITING_MAX: usize = 1_000;
 /// And bytes of clients' requests among them: whoever has gone meanwhile counts for no memory of requests any more.
@@ -100,11 +102,11 @@ impl Links {
 
     /// Where a peer is, as others say. Connections to where it was end.
     pub fn learn(&mut self, turn: &mut Turn<'_>, peer: BrokerId, address: &Address) {
-        let is_given = self.peers.get(&peer).is_some_and(|known| known.is_given);
-        if is_given || peer == self.member.key.id || self.address(peer) == Some(address) {
+        let stays = self.peers.get(&peer).map_or(self.peers.len() >= PEERS_MAX, |known| known.is_given);
+        if stays || peer == self.member.key.id || self.address(peer) == Some(address) {
             return;
         }
-        let known = Peer { address: address.clone(), is_given, failures: 0, rests_until: Instant(0) };
+        let known = Peer { address: address.clone(), is_given: false, failures: 0, rests_until: Instant(0) };
         self.peers.insert(peer, known);
         let routes: Vec<Route> =
             self.links.range((peer, Lane::MIN)..=(peer, Lane::MAX)).map(|(route, _)| *route).collect();

@@ -29,7 +29,7 @@ impl Asked {
             Self::Heartbeat(_) => Reply::Heartbeat(Err(error)),
             Self::ProducerIds(_) => Reply::ProducerIds(Err(error)),
             Self::AlterPartition(_) => Reply::IsrAltered(Err(error)),
-            Self::Quorum(_) | Self::ChangeVoters(_) | Self::ByClient(_) => return None,
+            Self::Quorum { .. } | Self::ChangeVoters(_) | Self::ByClient(_) => return None,
         })
     }
 }

@@ -134,7 +134,11 @@ proptest! {
         let (ask, asked) = carried(&errand, &member(1), &member(2));
         // A directory of zeros is none, which is believed of whoever is meant.
         prop_assume!(!format!("{question:?}").contains("AAAAAAAAAAAAAAAAAAAAAA"));
-        prop_assert_eq!(asked, Ok(Asked::Quorum(question)));
+        let said_where = match question {
+            Question::BeginQuorumEpoch { leader, .. } => Some((leader, member(1).address)),
+            _ => None,
+        };
+        prop_assert_eq!(asked, Ok(Asked::Quorum { question, leader: said_where }));
         let answer = Answer { standing: Standing { epoch, leader }, said };
         let address = is_known.then(|| member(3).address);
         let told = Told { answer: answer.clone(), leader: leader.zip(address.clone()) };
@@ -200,7 +204,7 @@ fn every_version_is_read_and_answered() {
         for version in ask.api.served().filter(|version| ask.api != Api::Fetch || *version >= 12) {
             let ask = Ask { version, ..ask };
             let body = older_body(question, version);
-            let Ok(Asked::Quorum(asked)) = read(ask, body, &member(2)).unwrap() else {
+            let Ok(Asked::Quorum { question: asked, .. }) = read(ask, body, &member(2)).unwrap() else {
                 panic!("{question:?} {version}")
             };
             assert_eq!(std::mem::discriminant(&asked), std::mem::discriminant(question));
@@ -284,7 +288,10 @@ fn who_leaves_out_whom_it_means_means_this_member() {
         let (ask, _) = carried(errand, &member(1), &member(2));
         let asked = read(Ask { version: 0, ..ask }, older_body(question, 0), &member(2)).unwrap();
         match asked {
-            Ok(Asked::Quorum(Question::Vote { voter, .. } | Question::BeginQuorumEpoch { voter, .. })) => {
+            Ok(Asked::Quorum {
+                question: Question::Vote { voter, .. } | Question::BeginQuorumEpoch { voter, .. },
+                ..
+            }) => {
                 assert_eq!(voter, key(2));
             }
             other => panic!("{other:?}"),

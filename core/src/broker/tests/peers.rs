@@ -157,7 +157,9 @@ fn a_vote_is_for_who_stands_above_and_answered_by_it() {
     let mut stage = Stage::new();
     stage.ask(PEER, 2, &vote());
     let asked = stage.broker.take_asked();
-    let [(request, Asked::Quorum(Question::Vote { epoch: 7, .. }))] = asked[..] else { panic!("{asked:?}") };
+    let [(request, Asked::Quorum { question: Question::Vote { epoch: 7, .. }, .. })] = asked[..] else {
+        panic!("{asked:?}")
+    };
     assert!(stage.effects.is_empty() && stage.broker.take_asked().is_empty());
     let standing = Standing { epoch: 7, leader: None };
     let reply = Reply::Quorum { answer: Answer { standing, said: Ok(Said::Vote { is_granted: true }) }, leader: None };

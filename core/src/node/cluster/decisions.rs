@@ -102,7 +102,12 @@ impl Cluster {
     fn on_asked(&mut self, turn: &mut Turn<'_>, broker: &mut Broker, request: RequestId, asked: Asked) {
         match asked {
             Asked::ChangeVoters(change) => self.log.change_voters(turn, broker.dir_mut(), request, change),
-            Asked::Quorum(question) => self.log.on_question(turn, broker.dir_mut(), request, question),
+            Asked::Quorum { question, leader } => {
+                self.log.on_question(turn, broker.dir_mut(), request, question);
+                if let Some((leader, address)) = leader.filter(|(leader, _)| self.leader() == Some(*leader)) {
+                    self.links.learn(turn, leader, &address);
+                }
+            }
             Asked::ByClient(wish) if wish.is_of_quorum() => self.tell_of_quorum(turn, broker, wish),
             Asked::ByClient(wish) => match self.controller.check_ready() {
                 Ok(()) => {

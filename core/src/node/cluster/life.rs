@@ -76,7 +76,7 @@ impl Cluster {
                 .allocate_producer_ids(wants.broker, wants.broker_epoch)
                 .map(|told| Reply::ProducerIds(told.map_err(|refused| refused.error))),
             Asked::AlterPartition(change) => self.alter_isr(&change).map(Reply::IsrAltered),
-            Asked::Quorum(_) | Asked::ChangeVoters(_) | Asked::ByClient(..) => return None,
+            Asked::Quorum { .. } | Asked::ChangeVoters(_) | Asked::ByClient(..) => return None,
         })
     }
 

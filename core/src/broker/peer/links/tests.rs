@@ -98,7 +98,7 @@ impl Stage {
         let (head, body) = RequestHead::decode(frame.slice(4..), Listener::Broker, 1 << 20).unwrap();
         let RequestHead { api, version, correlation, .. } = head;
         let ask = Ask { request: RequestId(1), connection, listener: Listener::Broker, api, version, correlation };
-        assert!(matches!(read(ask, body, &member(2)), Ok(Ok(Asked::Quorum(_)))));
+        assert!(matches!(read(ask, body, &member(2)), Ok(Ok(Asked::Quorum { .. }))));
         let Handled::Reply(frame) = write(ask, Reply::Quorum { answer: answer(said), leader: None }) else {
             panic!("no answer")
         };
