@@ -209,7 +209,9 @@ impl MetadataLog {
     /// A piece of the leader's snapshot.
     pub(super) fn store_snapshot(&mut self, turn: &mut Turn<'_>, dir: &mut LogDir, piece: SnapshotPiece) {
         let is_next = |writing: &Writing| writing.snapshot == piece.snapshot && writing.size == piece.position;
-        if piece.position == 0 && self.snapshots.writing.as_ref().is_none_or(|writing| !writing.is_finished) {
+        // One that is getting its final name is seen through, or its file would be nobody's.
+        let may_give_way = self.snapshots.writing.as_ref().is_none_or(|writing| !writing.is_finished);
+        if piece.position == 0 && may_give_way {
             self.snapshots.give_up(dir);
             self.begin_writing(dir, piece.snapshot, Some(SnapshotParser::default()));
         }
@@ -218,7 +220,9 @@ impl MetadataLog {
         if !is_sound || dir.state() != DirState::Online {
             let LogPosition { epoch, offset } = piece.snapshot;
             turn.note(Event::SnapshotRefused { epoch, offset });
-            self.snapshots.give_up(dir);
+            if may_give_way {
+                self.snapshots.give_up(dir);
+            }
             return self.step(turn, dir, |quorum, scene| quorum.on_snapshot_refused(scene));
         }
         self.write_bytes(dir, piece.bytes.clone());
