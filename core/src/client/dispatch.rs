@@ -69,6 +69,7 @@ impl Question {
             Self::OffsetCommit { .. } => Api::OffsetCommit,
             Self::OffsetFetch { .. } => Api::OffsetFetch,
             Self::InitTransactions | Self::BeginTransaction => Api::InitProducerId,
+            Self::AddToTransaction(addition) => addition.api(),
             Self::SendOffsetsToTransaction { .. } => Api::TxnOffsetCommit,
             Self::EndTransaction { .. } => Api::EndTxn,
         }
@@ -81,6 +82,7 @@ impl Question {
             Self::Produce(_) | Self::Flush | Self::Pipeline | Self::Close { .. } => Target::Any,
             Self::InitTransactions
             | Self::BeginTransaction
+            | Self::AddToTransaction(_)
             | Self::SendOffsetsToTransaction { .. }
             | Self::EndTransaction { .. } => Target::Any,
             Self::CreateTopics { .. } | Self::DeleteTopics { .. } => Target::Controller,
@@ -207,6 +209,7 @@ impl Question {
             | Self::Close { .. }
             | Self::InitTransactions
             | Self::BeginTransaction
+            | Self::AddToTransaction(_)
             | Self::SendOffsetsToTransaction { .. }
             | Self::EndTransaction { .. } => Err(ClientError::Unsupported(self.api())),
         }
@@ -262,6 +265,7 @@ impl Question {
             | Self::Close { .. }
             | Self::InitTransactions
             | Self::BeginTransaction
+            | Self::AddToTransaction(_)
             | Self::SendOffsetsToTransaction { .. }
             | Self::EndTransaction { .. } => Err(answer.bad()),
         }

@@ -38,6 +38,9 @@ pub struct ClientOptions {
     pub answer_bytes_max: u32,
     /// Where a new producer id's sequences begin on each partition (ours: the Java client's are 0).
     pub first_sequence: Sequence,
+    /// Ours: its transactions speak as those of clients before KIP-890 do, and its caller adds to them what it is about to write to
+    /// (`Question::AddToTransaction`).
+    pub is_before_kip_890: bool,
     /// Of all its randomness.
     pub seed: u64,
 }
@@ -61,6 +64,7 @@ impl ClientOptions {
             calls_max: 10_000,
             answer_bytes_max: 64 * 1024 * 1024,
             first_sequence: 0,
+            is_before_kip_890: false,
             seed: 0,
         }
     }

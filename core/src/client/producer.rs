@@ -15,6 +15,7 @@
 //! - Metadata that it asks for creates no topic.
 
 mod accumulator;
+mod addition;
 mod answer;
 mod arrivals;
 mod batch;
@@ -29,6 +30,7 @@ mod serializer;
 mod transaction;
 mod unanswered;
 
+pub use addition::Addition;
 pub use interceptor::Interceptor;
 pub use record::{ProducerRecord, RecordMetadata};
 pub use serializer::Content;

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-pub use super::producer::{Content, ProducerRecord};
+pub use super::producer::{Addition, Content, ProducerRecord};
 pub use crate::config::producer::Acks;
 
 use bytes::Bytes;
@@ -131,6 +131,8 @@ pub enum Question {
     InitTransactions,
     /// What is sent from here on counts as a whole, or not at all.
     BeginTransaction,
+    /// Only of a client that `is_before_kip_890`: brokers do it for all others.
+    AddToTransaction(Addition),
     /// Up to where a group has read, which counts with what is sent.
     SendOffsetsToTransaction {
         coordinator: BrokerId,

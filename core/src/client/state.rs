@@ -45,6 +45,9 @@ impl State {
             Question::Close { within } => return self.producer.on_close(id, turn.now.monotonic + within),
             Question::InitTransactions => return self.producer.on_transaction_step(turn, id, Step::Init),
             Question::BeginTransaction => return self.producer.on_begin_transaction(turn, id),
+            Question::AddToTransaction(addition) => {
+                return self.producer.on_transaction_step(turn, id, Step::Add(addition));
+            }
             Question::SendOffsetsToTransaction { coordinator, member, offsets } => {
                 let step = Step::Offsets { coordinator, member, offsets };
                 return self.producer.on_transaction_step(turn, id, step);

@@ -15,13 +15,10 @@ use crate::{
     },
     effect::Frame,
     ids::*,
-    wire::Api,
 };
 
 /// The last version that tells topics by name.
 pub(in crate::client) const BY_NAME_UP_TO: i16 = 5;
-/// The first that leaves it to the group's coordinator to add its partition to the transaction.
-const ADDED_FROM: i16 = 5;
 
 pub(in crate::client) fn request(
     head: Head<'_>,
@@ -29,9 +26,6 @@ pub(in crate::client) fn request(
     member: &GroupMember,
     offsets: &[PartitionOffset],
 ) -> Result<Frame, ClientError> {
-    if head.version < ADDED_FROM {
-        return Err(ClientError::Unsupported(Api::TxnOffsetCommit));
-    }
     let mut request = TxnOffsetCommitRequest::default();
     request.transactional_id = StrBytes::from(transactional_id);
     request.group_id = StrBytes::from(member.group.as_str());

@@ -8,7 +8,7 @@ use std::time::Duration;
 use kafka_wire_core::{StrBytes, Uuid};
 
 use super::{
-    Producer,
+    Producer, addition,
     answer::{self, Outcome, Refusal, Told},
     batch::ProducerBatch,
 };
@@ -33,8 +33,6 @@ use crate::{
 
 /// The last version that tells topics by name (KIP-516).
 const TOPIC_NAMES_UP_TO: i16 = 12;
-/// The first version in which the leader adds a partition to the transaction (KIP-890).
-const ADDED_FROM: i16 = 12;
 
 /// A request whose answer is due.
 #[derive(Clone, Debug)]
@@ -153,13 +151,14 @@ impl Producer {
         self.next_request += 1;
         let request = Request { number: self.next_request, batches: sent };
         let timeout = turn.options.request_timeout;
+        let versions = addition::versions(turn.options, Api::Produce);
         let errand = Errand {
             api: Api::Produce,
             purpose: Purpose::Produce(request.number),
             deadline: turn.now.monotonic + timeout,
             version_max: match request.batches.iter().any(|batch| batch.topic_id.is_zero()) {
-                true => TOPIC_NAMES_UP_TO,
-                false => i16::MAX,
+                true => TOPIC_NAMES_UP_TO.min(*versions.end()),
+                false => *versions.end(),
             },
             is_answered: acks != Acks::None,
         };
@@ -167,10 +166,11 @@ impl Producer {
         let id = Some(turn.options.producer.transactional_id.as_str()).filter(|id| !id.is_empty());
         let is_transactional = id.is_some();
         let message = ProduceRequest { transactional_id: id.map(StrBytes::from), acks: acks as i16, timeout, topics };
-        let written = connection.send(turn, errand, |head| match is_transactional && head.version < ADDED_FROM {
-            true => Err(ClientError::Unsupported(Api::Produce)),
-            false => Ok(message.encode(head.correlation, Some(head.client_id), head.version)),
-        });
+        let written =
+            connection.send(turn, errand, |head| match is_transactional && head.version < *versions.start() {
+                true => Err(ClientError::Unsupported(Api::Produce)),
+                false => Ok(message.encode(head.correlation, Some(head.client_id), head.version)),
+            });
         match written {
             Err(why) => self.refuse_all(turn, &request, &why),
             Ok(()) if acks == Acks::None => {

@@ -8,7 +8,9 @@
 //! Every end brings the next epoch (KIP-890), in which sequences begin anew: whatever of a transaction is late is fenced.
 //!
 //! Differs from the Java client
-//! - It asks for versions that leave it to brokers to add partitions (`transaction.version` 2). Of others it says Unsupported.
+//! - It asks for versions that leave it to brokers to add partitions (`transaction.version` 2). Of others it says Unsupported,
+//!   unless it is told to speak those (`addition.rs`). Then its epoch stays over an end, and it is Unready after a transaction of
+//!   which a request may still be under way: that would count for the next one (KAFKA-17754).
 //! - An abort waits for what was sent before it too.
 //! - Whoever was fenced may take the id back with InitTransactions; the Java client needs a new producer for it.
 
@@ -17,7 +19,7 @@ use std::collections::VecDeque;
 use kafka_wire::{EndTxnRequest, EndTxnResponse, InitProducerIdRequest, InitProducerIdResponse};
 use kafka_wire_core::StrBytes;
 
-use super::{Producer, idempotence::Identity};
+use super::{Addition, Producer, addition, idempotence::Identity};
 use crate::{
     client::{
         CallId, ClientError, Reply,
@@ -35,9 +37,6 @@ use crate::{
     time::{self, Instant},
     wire::Api,
 };
-
-/// The first version of EndTxn that gives the next epoch.
-const END_BUMPS_FROM: i16 = 5;
 
 #[derive(Clone, Debug, Default)]
 enum Stage {
@@ -58,6 +57,7 @@ enum Stage {
 #[derive(Clone, Debug)]
 pub(in crate::client) enum Step {
     Init,
+    Add(Addition),
     /// Of the group's coordinator.
     Offsets {
         coordinator: BrokerId,
@@ -84,6 +84,8 @@ pub(in crate::client) struct Transactions {
     coordinator: Option<BrokerId>,
     /// Something was sent in the open one.
     pub(super) has_sent: bool,
+    /// Something of its epoch may still come to a broker, or its sequences are broken.
+    is_spent: bool,
     is_asking: bool,
     failures: u32,
     rests_until: Instant,
@@ -108,6 +110,7 @@ impl Transactions {
 
     /// Something that was sent is not there. A commit that waits for it is not asked for any more.
     pub(super) fn on_refused(&mut self, why: &ClientError) {
+        self.is_spent = true;
         if matches!(self.stage, Stage::Open | Stage::Ending { is_committed: true }) {
             self.stage = Stage::Broken(why.clone());
         }
@@ -116,7 +119,9 @@ impl Transactions {
     /// Why what waits to be asked next cannot be.
     fn refusal(&self) -> Option<ClientError> {
         match (&self.stage, &self.steps.front()?.step) {
-            (Stage::Broken(why), Step::Offsets { .. } | Step::End { is_committed: true }) => Some(why.clone()),
+            (Stage::Broken(why), Step::Add(_) | Step::Offsets { .. } | Step::End { is_committed: true }) => {
+                Some(why.clone())
+            }
             // It broke while the commit waited, and was aborted before the commit's turn came.
             (Stage::Ending { is_committed: false }, Step::End { is_committed: true }) => {
                 Some(ClientError::Invalid("the transaction is being aborted"))
@@ -140,8 +145,10 @@ impl Transactions {
             (Stage::Unready | Stage::Ready | Stage::Fenced(_), Step::Init) => None,
             (_, Step::Init) => invalid("a transaction is not over"),
             (Stage::Fenced(why), _) => Some(Err(why.clone())),
-            (Stage::Open, Step::Offsets { .. }) => None,
-            (Stage::Broken(why), Step::Offsets { .. } | Step::End { is_committed: true }) => Some(Err(why.clone())),
+            (Stage::Open, Step::Add(_) | Step::Offsets { .. }) => None,
+            (Stage::Broken(why), Step::Add(_) | Step::Offsets { .. } | Step::End { is_committed: true }) => {
+                Some(Err(why.clone()))
+            }
             (Stage::Open | Stage::Broken(_), Step::End { is_committed }) => {
                 self.stage = Stage::Ending { is_committed: *is_committed };
                 None
@@ -218,7 +225,7 @@ impl Producer {
         }
         let broker = match &step {
             Step::Offsets { coordinator, .. } => Some(*coordinator),
-            Step::Init | Step::End { .. } => self.transactions.coordinator,
+            Step::Init | Step::Add(_) | Step::End { .. } => self.transactions.coordinator,
         };
         let place = match broker.map(|broker| metadata.broker(broker)).transpose() {
             Ok(Some(None)) => return,
@@ -236,18 +243,21 @@ impl Producer {
         let Some(connection) = connection else { return };
         let deadline = turn.now.monotonic + turn.options.request_timeout;
         let version_max = if api == Api::TxnOffsetCommit { txn_offset_commit::BY_NAME_UP_TO } else { i16::MAX };
+        let versions = addition::versions(turn.options, api);
+        let version_max = version_max.min(*versions.end());
         let errand = Errand { api, purpose: Purpose::Transaction, deadline, version_max, is_answered: true };
         let (id, identity) = (turn.options.producer.transactional_id.clone(), self.idempotence.identity());
         let timeout = time::millis(turn.options.producer.transaction_timeout);
         let sent = connection.send(turn, errand, |head| match api {
             Api::FindCoordinator => find_coordinator::request_of(head, find_coordinator::TRANSACTION, &id),
+            _ if head.version < *versions.start() => Err(ClientError::Unsupported(api)),
             _ => step.request(head, &id, identity, timeout),
         });
         match sent {
             Ok(()) => {
                 self.transactions.is_asking = true;
                 // Whatever is heard of them, they may be in the transaction, and would be in the next one if it did not end.
-                self.transactions.has_sent |= api == Api::TxnOffsetCommit;
+                self.transactions.has_sent |= matches!(step, Step::Add(_) | Step::Offsets { .. }) && api == step.api();
             }
             Err(why) => self.finish_step(turn, Err(why)),
         }
@@ -263,15 +273,15 @@ impl Producer {
                 let found = find_coordinator::read(answer, &turn.options.producer.transactional_id);
                 found.map(|broker| self.transactions.coordinator = Some(broker)).map(|()| false)
             }
-            (Api::InitProducerId, _) => {
-                read_init(answer).map(|identity| self.idempotence.begin_epoch(identity)).map(|()| true)
-            }
-            (Api::EndTxn, _) => read_end(answer).map(|identity| self.idempotence.begin_epoch(identity)).map(|()| true),
+            (Api::InitProducerId, _) => read_init(answer).map(|identity| self.begin_epoch(identity)).map(|()| true),
+            (Api::EndTxn, _) if turn.options.is_before_kip_890 => read_unbumped_end(answer).map(|()| true),
+            (Api::EndTxn, _) => read_end(answer).map(|identity| self.begin_epoch(identity)).map(|()| true),
+            (api, Step::Add(addition)) if api == addition.api() => addition.read(answer).map(|()| true),
             (Api::TxnOffsetCommit, Step::Offsets { offsets, .. }) => {
                 txn_offset_commit::read(answer, offsets).map(|()| true)
             }
             // Whoever asked does not wait any more.
-            (Api::TxnOffsetCommit, _) => Ok(false),
+            (Api::AddPartitionsToTxn | Api::AddOffsetsToTxn | Api::TxnOffsetCommit, _) => Ok(false),
             _ => Err(answer.bad()),
         };
         match told {
@@ -283,7 +293,13 @@ impl Producer {
         Ok(())
     }
 
+    fn begin_epoch(&mut self, identity: Identity) {
+        self.idempotence.begin_epoch(identity);
+        self.transactions.is_spent = false;
+    }
+
     pub fn on_transaction_lost(&mut self, turn: &mut Turn<'_>, why: ClientError) {
+        self.transactions.is_spent = true;
         (self.transactions.is_asking, self.transactions.coordinator) = (false, None);
         match why.is_retriable() {
             true => self.rest_step(turn),
@@ -337,6 +353,9 @@ impl Producer {
         let Some(Asked { call, step, .. }) = self.transactions.steps.pop_front() else { return };
         (self.transactions.failures, self.has_moved) = (0, true);
         match (step, &result, &self.transactions.stage) {
+            (Step::End { .. }, Ok(()), _) if turn.options.is_before_kip_890 && self.transactions.is_spent => {
+                self.transactions.stage = Stage::Unready;
+            }
             (Step::Init | Step::End { .. }, Ok(()), _) => self.transactions.stage = Stage::Ready,
             // Its caller may send them again, but not once the commit waits behind them.
             (Step::Offsets { .. }, Err(why), Stage::Ending { .. }) => self.transactions.on_refused(why),
@@ -349,7 +368,7 @@ impl Producer {
     pub(super) fn expire_steps(&mut self, turn: &mut Turn<'_>) {
         while let Some(asked) = self.transactions.steps.front().filter(|asked| asked.deadline <= turn.now.monotonic) {
             let why = ClientError::TimedOut(None);
-            if matches!(asked.step, Step::Offsets { .. }) {
+            if matches!(asked.step, Step::Add(_) | Step::Offsets { .. }) {
                 self.transactions.on_refused(&why);
             }
             self.finish_step(turn, Err(why));
@@ -364,7 +383,7 @@ impl Producer {
     pub(super) fn cancel_step(&mut self, call: CallId) -> bool {
         let Some(at) = self.transactions.steps.iter().position(|asked| asked.call == call) else { return false };
         // Nobody knows whether they are in the transaction.
-        if let Some(Asked { step: Step::Offsets { .. }, .. }) = self.transactions.steps.remove(at) {
+        if let Some(Asked { step: Step::Add(_) | Step::Offsets { .. }, .. }) = self.transactions.steps.remove(at) {
             self.transactions.on_refused(&ClientError::Cancelled);
         }
         true
@@ -375,6 +394,7 @@ impl Step {
     fn api(&self) -> Api {
         match self {
             Self::Init => Api::InitProducerId,
+            Self::Add(addition) => addition.api(),
             Self::Offsets { .. } => Api::TxnOffsetCommit,
             Self::End { .. } => Api::EndTxn,
         }
@@ -395,10 +415,10 @@ impl Step {
                 request.transaction_timeout_ms = timeout_ms;
                 head.frame(&request)
             }
+            Self::Add(addition) => addition.request(head, id, Identity { id: producer_id, epoch }),
             Self::Offsets { member, offsets, .. } => {
                 txn_offset_commit::request(head, (id, producer_id, epoch), member, offsets)
             }
-            Self::End { .. } if head.version < END_BUMPS_FROM => Err(ClientError::Unsupported(Api::EndTxn)),
             Self::End { is_committed } => {
                 let mut request = EndTxnRequest::default();
                 request.transactional_id = StrBytes::from(id);
@@ -429,6 +449,10 @@ fn read_init(answer: &Answer) -> Result<Identity, ClientError> {
 fn read_end(answer: &Answer) -> Result<Identity, ClientError> {
     let told: EndTxnResponse = answer.decode()?;
     identity(answer, told.error_code, (told.producer_id, told.producer_epoch))
+}
+
+fn read_unbumped_end(answer: &Answer) -> Result<(), ClientError> {
+    ClientError::from_answer(answer.decode::<EndTxnResponse>()?.error_code, None).map_or(Ok(()), Err)
 }
 
 fn identity(answer: &Answer, error: i16, (id, epoch): (ProducerId, ProducerEpoch)) -> Result<Identity, ClientError> {

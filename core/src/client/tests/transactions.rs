@@ -6,7 +6,7 @@ use super::{questions::*, stage::*};
 use crate::{
     client::{
         ClientCall, ClientError, ClientOptions, Question, Reply,
-        question::{GroupMember, PartitionOffset},
+        question::{Addition, GroupMember, PartitionOffset},
     },
     config::ProducerConfig,
     effect::Input,
@@ -65,6 +65,31 @@ fn each_transaction_has_its_epoch() {
     let kept = &stage.script.kept[&0].batches;
     assert!(kept.iter().all(|batch| batch.header().is_transactional() && batch.header().producer_id == MOVER));
     assert_eq!(kept.iter().map(of).collect::<Vec<_>>(), [(0, 0), (0, 1), (1, 0), (1, 1)]);
+}
+
+/// T5: the EndTxn that was lost may still come, and would end the next transaction of its epoch.
+#[test]
+fn before_kip_890_an_epoch_lasts_until_a_request_is_lost() {
+    let options = ClientOptions { is_before_kip_890: true, ..ClientOptions::new(vec![address(1)]) };
+    let producer = ProducerConfig::with(&[("transactional.id", "mover")], options.request_timeout).unwrap();
+    let mut stage = Stage::with_options(Script::default(), ClientOptions { producer, ..options });
+    stage.answer_to(Question::InitTransactions).unwrap();
+    for is_lost in [false, true] {
+        let addition = Question::AddToTransaction(Addition::Offsets("g".to_owned()));
+        for question in [Question::BeginTransaction, addition, offsets(), Question::Produce(records(&["a"]))] {
+            stage.answer_to(question).unwrap();
+        }
+        if is_lost {
+            stage.script.next(Api::EndTxn, Reaction::Close);
+        }
+        let end = stage.ask(COMMIT);
+        assert_eq!(stage.until_answered(end), Ok(Reply::Transaction));
+    }
+    invalid(stage.answer_to(Question::BeginTransaction));
+    let of = |batch: &Batch| (batch.header().producer_epoch, batch.header().base_sequence);
+    assert_eq!(stage.script.kept[&0].batches.iter().map(of).collect::<Vec<_>>(), [(0, 0), (0, 1)]);
+    let versions = [Api::Produce, Api::TxnOffsetCommit, Api::EndTxn].map(|api| stage.script.heard_of(api)[0].version);
+    assert_eq!(versions, [10, 3, 3]);
 }
 
 #[test]

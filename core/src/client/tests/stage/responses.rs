@@ -72,6 +72,11 @@ pub fn response(script: &mut Script, heard: &Heard, error: i16) -> Bytes {
         Api::InitProducerId => encoded(&init_producer_id(script, heard, error), version),
         Api::FindCoordinator => encoded(&find_coordinator(heard, error), version),
         Api::TxnOffsetCommit => encoded(&txn_offset_commit(heard, error), version),
+        Api::AddOffsetsToTxn => {
+            let mut response = AddOffsetsToTxnResponse::default();
+            response.error_code = error;
+            encoded(&response, version)
+        }
         Api::EndTxn => encoded(&end_txn(script, heard, error), version),
         Api::Produce => produce(script, heard, error),
         Api::Fetch => encoded(&fetch(script, heard, error), version),
@@ -271,13 +276,15 @@ fn txn_offset_commit(heard: &Heard, error: i16) -> TxnOffsetCommitResponse {
     response
 }
 
-/// The next transaction has the next epoch.
+/// From version 5 on the next transaction has the next epoch.
 fn end_txn(script: &mut Script, heard: &Heard, error: i16) -> EndTxnResponse {
     let request: EndTxnRequest = heard.decode();
     let mut response = EndTxnResponse::default();
     (response.error_code, response.producer_id, response.producer_epoch) = (error, -1, -1);
     if error == 0 {
         assert_eq!((request.producer_id, request.producer_epoch), (super::MOVER, script.transaction_epoch));
+    }
+    if error == 0 && heard.version >= 5 {
         script.transaction_epoch += 1;
         (response.producer_id, response.producer_epoch) = (super::MOVER, script.transaction_epoch);
     }
