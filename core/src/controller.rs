@@ -40,7 +40,9 @@ pub use self::{
     config_edit::{ConfigEdit, ConfigOperation},
     configs::ConfigAlteration,
     elect::{Elected, ElectionKind},
-    features::{FeatureUpdate, GROUP_VERSION, TRANSACTION_VERSION, UpgradeKind, supported_features},
+    features::{
+        ELIGIBLE_LEADER_REPLICAS, FeatureUpdate, GROUP_VERSION, TRANSACTION_VERSION, UpgradeKind, supported_features,
+    },
     heartbeats::{Heartbeat, HeartbeatReply},
     image::Image,
     partitions::NewPartitions,

@@ -89,7 +89,8 @@ enum Phase {
     New(Box<NodeOptions>),
     Opening(Box<Opening>),
     Serving(Box<Serving>),
-    Stopping(Box<Broker>),
+    /// Its broker alone takes turns.
+    Stopping(Box<Serving>),
     Ended,
 }
 
@@ -116,8 +117,7 @@ impl Node {
     /// While it serves or stops.
     pub fn broker(&self) -> Option<&Broker> {
         match &self.phase {
-            Phase::Serving(serving) => Some(&serving.broker),
-            Phase::Stopping(broker) => Some(broker),
+            Phase::Serving(serving) | Phase::Stopping(serving) => Some(&serving.broker),
             Phase::New(_) | Phase::Opening(_) | Phase::Ended => None,
         }
     }
@@ -133,8 +133,13 @@ impl Node {
 
     /// While it serves as one of a cluster.
     pub fn cluster(&self) -> Option<&Cluster> {
+        self.last_cluster().filter(|_| !self.is_stopping())
+    }
+
+    /// And while it stops: as its last turn as a member has left it.
+    pub(crate) fn last_cluster(&self) -> Option<&Cluster> {
         match &self.phase {
-            Phase::Serving(serving) => serving.cluster.as_deref(),
+            Phase::Serving(serving) | Phase::Stopping(serving) => serving.cluster.as_deref(),
             _ => None,
         }
     }
@@ -152,7 +157,7 @@ impl Machine for Node {
             Phase::New(options) => begin(&mut turn, options, &input),
             Phase::Opening(opening) => opening.on_input(&mut turn, input),
             Phase::Serving(serving) => serving.on_input(&mut turn, input),
-            Phase::Stopping(broker) => stop(&mut turn, broker, input),
+            Phase::Stopping(serving) => stop(&mut turn, &mut serving.broker, input),
             Phase::Ended => {
                 refuse_connection(&mut turn, &input);
                 None
@@ -162,7 +167,7 @@ impl Machine for Node {
             Some(Next::Phase(next)) => *phase = next,
             Some(Next::Stopping) => {
                 if let Phase::Serving(serving) = std::mem::replace(phase, Phase::Ended) {
-                    *phase = Phase::Stopping(Box::new(serving.broker));
+                    *phase = Phase::Stopping(serving);
                 }
             }
             None => {}

@@ -17,6 +17,7 @@ pub mod history;
 pub mod invariant;
 pub mod mark;
 pub mod network;
+mod operator;
 mod performer;
 pub mod scenario;
 mod schedule;
@@ -56,6 +57,8 @@ use crate::{
 const CONVERGENCE: Duration = Duration::from_secs(180);
 /// How long healing is put off each time that there were too few messages.
 const HEAL_PUT_OFF: Duration = Duration::from_secs(1);
+/// How often an operator looks for partitions that wait for one, once everything is healed.
+const OPERATOR_EVERY: Duration = Duration::from_secs(3);
 const MINUTE: Duration = Duration::from_secs(60);
 
 /// What of a world goes on.
@@ -99,6 +102,8 @@ pub struct World {
     invariants: Invariants,
     /// Whole requests that had reached a broker when everything was healed.
     messages_at_heal: Option<u64>,
+    /// When the operator looks next, with whatever step comes then.
+    operator_at: Instant,
     /// Inputs taken by machines so far.
     steps: u64,
 }
@@ -123,6 +128,7 @@ impl World {
             phase: Phase::Faults,
             now: Instant(0),
             messages_at_heal: None,
+            operator_at: Instant(0),
             steps: 0,
             rng,
             servers,
@@ -294,6 +300,9 @@ impl World {
         if self.phase == Phase::Healing && self.visitors.iter().all(Visitor::has_ended_work) {
             self.wind_up_group();
         }
+        if self.now >= self.operator_at {
+            self.operate();
+        }
         let is_quiet = self.visitors.iter().all(Visitor::is_quiet) && self.servers.iter().all(Server::is_serving);
         let is_quiet = is_quiet && self.invariants.is_settled(self.now, &self.servers);
         match self.phase {
@@ -313,6 +322,14 @@ impl World {
                 self.invariants.at_the_end(self.now, &self.scenario.swarm, &self.servers, &self.history);
             }
             _ => {}
+        }
+    }
+
+    /// L2: where nobody may lead a partition, an operator says that whoever is there will do.
+    fn operate(&mut self) {
+        self.operator_at = self.now + OPERATOR_EVERY;
+        for (topic, partition) in self.invariants.give_up_stranded(self.now, &self.servers) {
+            self.meet_stranger(0, operator::unclean_election(topic, partition).into_iter().collect());
         }
     }
 

@@ -8,6 +8,7 @@ mod report;
 pub mod seeds;
 pub mod shrink;
 pub mod stories;
+mod storm;
 mod sweep;
 
 pub use self::{

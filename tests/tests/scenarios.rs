@@ -1,7 +1,7 @@
 //! The stories of `tests/scenarios`: each ends as it says, as it is written and with other randomness (B18, B19, B21, T02, T07, T08,
 //! T12, T13, T14, G07, W01, W02, W03; P2, R10, T1, S1, S5). `quorum` is clusters by seed, of two versions at first (K7), with
 //! snapshots of their metadata all the time (Q06); `replication` has partitions on several of them, which all are led and whole
-//! again once nothing goes wrong any more (R5, R6, R8, R9, L2, L4, L6, L9).
+//! again once nothing goes wrong any more (R5, R6, R8, R9, L2, L4, L6, L9). In `voter-added-while-down` others vote than at first (O3, Q11).
 
 use ottla_core::world::Phase;
 use ottla_tests::{
@@ -47,4 +47,23 @@ fn what_failed_once_fails_no_more() {
         let outcome = Outcome::of(old.scenario().unwrap_or_else(|why| panic!("{why}")));
         assert_eq!(outcome.failure, None, "{} {:?}: {}", old.seed, old.scenario, old.what);
     }
+}
+
+/// A storm that never gets to what only storms do says nothing of it.
+#[test]
+fn storms_get_to_what_no_other_world_does() {
+    let storms = stories::load(stories::STORMS).unwrap();
+    let mut missing = match Effort::asked() {
+        Effort::Fast => Vec::new(),
+        _ => vec!["an unclean election", "voters changed"],
+    };
+    for seed in 1..=200 {
+        let outcome = Outcome::of(storms.with_seed(seed));
+        assert_eq!(outcome.failure, None, "cargo sim -- --scenario storms --start {seed}");
+        missing.retain(|mark| !outcome.world.invariants().marks.contains_key(mark));
+        if missing.is_empty() {
+            return;
+        }
+    }
+    panic!("no storm came to {missing:?}");
 }

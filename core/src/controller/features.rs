@@ -14,7 +14,8 @@ pub(super) const METADATA_VERSION: &str = "metadata.version";
 pub const GROUP_VERSION: &str = "group.version";
 /// From 2 on producers get another epoch with every transaction, and leaders add partitions to it (KIP-890).
 pub const TRANSACTION_VERSION: &str = "transaction.version";
-pub(super) const ELIGIBLE_LEADER_REPLICAS: &str = "eligible.leader.replicas.version";
+/// From 1 on it is kept who may lead where nobody is in sync (KIP-966).
+pub const ELIGIBLE_LEADER_REPLICAS: &str = "eligible.leader.replicas.version";
 
 /// A feature that this build has, from its lowest level to its highest, which a new cluster begins with.
 struct Feature {

@@ -4,13 +4,12 @@
 use bytes::Bytes;
 use kafka_wire::{
     AlterPartitionReassignmentsRequest, CreatePartitionsRequest, DescribeTopicPartitionsRequest, ElectLeadersRequest,
-    FetchRequest, InitProducerIdRequest, KafkaRequest, OffsetForLeaderEpochRequest, UpdateFeaturesRequest,
+    FetchRequest, InitProducerIdRequest, KafkaRequest, OffsetForLeaderEpochRequest,
     alter_partition_reassignments_request::{ReassignablePartition, ReassignableTopic},
     create_partitions_request::CreatePartitionsTopic,
     describe_topic_partitions_request::TopicRequest,
     fetch_request::{FetchPartition, FetchTopic},
     offset_for_leader_epoch_request::{OffsetForLeaderPartition, OffsetForLeaderTopic},
-    update_features_request::FeatureUpdateKey,
 };
 
 use kafka_wire_core::KafkaEncode;
@@ -27,7 +26,7 @@ use crate::{
 const FETCH_VERSION: i16 = 12;
 /// Partitions that a topic which comes and goes grows to.
 const PARTITIONS_MAX: u64 = 6;
-const TIMEOUT_MS: i32 = 2_000;
+pub(super) const TIMEOUT_MS: i32 = 2_000;
 /// One call of so many is followed by more than a broker reads ahead.
 const FLOOD_ONE_IN: u64 = 40;
 const FLOOD_FRAMES: usize = 10;
@@ -99,16 +98,6 @@ pub(super) fn reassignment(swarm: &Swarm, key: Key, rng: &mut Rng) -> Vec<Bytes>
     frame(Api::AlterPartitionReassignments, 0, &request).into_iter().collect()
 }
 
-/// K7: the metadata log is to name its voters.
-pub(super) fn raise_kraft_version() -> Vec<Bytes> {
-    let mut update = FeatureUpdateKey::default();
-    (update.feature, update.max_version_level) = ("kraft.version".into(), 1);
-    (update.upgrade_type, update.allow_downgrade) = (1, false);
-    let mut request = UpdateFeaturesRequest::default();
-    (request.feature_updates, request.timeout_ms) = (vec![update], TIMEOUT_MS);
-    frame(Api::UpdateFeatures, *Api::UpdateFeatures.served().end(), &request).into_iter().collect()
-}
-
 /// Whoever waits is not read any further once enough is there to go on with.
 fn flood(topic: String, partition: i32, rng: &mut Rng) -> Vec<Bytes> {
     let long = "x".repeat(FLOOD_NAME_BYTES);
@@ -140,7 +129,7 @@ fn fetch(topic: String, partition: i32, rng: &mut Rng) -> Option<Bytes> {
     frame(Api::Fetch, FETCH_VERSION, &request)
 }
 
-fn frame<R: KafkaRequest + KafkaEncode>(api: Api, version: i16, request: &R) -> Option<Bytes> {
+pub(super) fn frame<R: KafkaRequest + KafkaEncode>(api: Api, version: i16, request: &R) -> Option<Bytes> {
     let head = Head { api, version, correlation: 1, client_id: "caller" };
     head.frame(request).ok().map(|frame| frame.to_bytes())
 }

@@ -5,7 +5,7 @@ mod draw;
 use std::time::Duration;
 
 pub(super) use self::draw::draw;
-pub use self::draw::{FAULTS, LOSSY};
+pub use self::draw::{FAULTS, LOSSY, VOTERS_CHANGE};
 use super::network::{Path, Peer};
 
 /// One fault of the schedule. `server` and `visitor` count from 0.
@@ -77,6 +77,8 @@ pub enum Fault {
     Blocked { server: u32, duration: Duration },
     /// I8: from here on storage is in memory only, with so much room, and ends with each process.
     MemoryOnly { server: u32, room: u64 },
+    /// O3: an operator asks that it votes from now on, or no more. Refused until the metadata log names its voters (K7).
+    ChangeVoter { server: u32, votes: bool },
     /// One storage call, counted from the server's first: the `call`th goes wrong in this way.
     AtCall { server: u32, call: u64, way: CallFault },
 }
@@ -162,6 +164,7 @@ impl Fault {
             Self::Evict { .. } => "I6",
             Self::Blocked { .. } => "I7",
             Self::MemoryOnly { .. } => "I8",
+            Self::ChangeVoter { .. } => "O3",
             Self::AtCall { way, .. } => way.code(),
         }
     }
@@ -202,6 +205,7 @@ impl Fault {
             | Self::Evict { server }
             | Self::Blocked { server, .. }
             | Self::MemoryOnly { server, .. }
+            | Self::ChangeVoter { server, .. }
             | Self::AtCall { server, .. } => [Some(server), None],
         }
     }

@@ -137,7 +137,11 @@ impl History {
     /// What is damaged on another disk stays so: then `is_whole` is false.
     pub(super) fn begin_anew(&mut self, is_whole: bool) {
         let forgotten = if is_whole { SortedSet::new() } else { std::mem::take(&mut self.forgotten) };
-        *self = Self { forgotten, ..Self::default() };
+        let before = std::mem::replace(self, Self { forgotten, ..Self::default() });
+        // A coordinator on another disk may still know up to where a group has read.
+        for transfer in before.transfers().filter(|transfer| transfer.end != TransferEnd::Aborted) {
+            self.push_transfer(Transfer { values: Vec::new(), end: TransferEnd::Unknown, ..transfer.clone() });
+        }
     }
 
     /// Nothing is promised of this log any more.

@@ -13,13 +13,16 @@ mod files;
 mod ghost;
 mod groups;
 mod in_sync;
+mod leftovers;
 mod letting_go;
 mod logs;
 mod losses;
 mod memory;
+mod producers;
 mod quorum;
 mod repeat;
 mod replication;
+mod stranded;
 mod transactions;
 
 use std::time::Duration;
@@ -107,6 +110,8 @@ pub struct Invariants {
     pub(super) messages: u64,
     damage: Damage,
     has_group_read: bool,
+    /// When compaction last made a log smaller, which it cannot do for ever.
+    pub(super) shrunk_at: Instant,
     /// Branches that some test must have driven.
     pub marks: SortedMap<&'static str, u32>,
 }
@@ -121,7 +126,7 @@ impl Invariants {
             quorum: QuorumGhost::new(swarm),
             servers: swarm.brokers,
             replication: ReplicationGhost::new(swarm),
-            exchanges: Exchanges::new(swarm.is_replicated()),
+            exchanges: Exchanges::new(swarm),
             letting_go: LettingGo::default(),
             beginnings: Beginnings::default(),
             groups: GroupGhost::default(),
@@ -134,6 +139,7 @@ impl Invariants {
             messages: 0,
             damage: Damage::default(),
             has_group_read: false,
+            shrunk_at: Instant(0),
             marks: SortedMap::new(),
         }
     }
@@ -155,6 +161,9 @@ impl Invariants {
 
     pub(super) fn on_fault(&mut self, fault: &Fault) {
         *self.faults.entry(fault.code()).or_default() += 1;
+        if let Fault::LowMemory { server, .. } = fault {
+            self.memory.entry(*server).or_default().on_lowered();
+        }
     }
 
     pub(super) fn mark(&mut self, name: &'static str) {
@@ -198,8 +207,12 @@ impl Invariants {
         }
         for (server, index) in servers.iter().zip(0..) {
             if !self.damage.is_on(index) {
+                let changed_at = self.quorum.voters_changed_at;
                 let result = self.quorum.look(now, index, servers);
                 self.expect(now, result);
+                if self.quorum.voters_changed_at != changed_at {
+                    self.mark("voters changed");
+                }
             }
             let mut fresh = server.fresh().peekable();
             if fresh.peek().is_none() {
@@ -257,7 +270,10 @@ impl Invariants {
             Event::CompactionBegun { topic, partition, .. } => {
                 self.on_compaction_begun(now, server, TopicPartition { topic, partition });
             }
-            Event::SegmentsCompacted { topic, partition, .. } => {
+            Event::SegmentsCompacted { topic, partition, before, after, .. } => {
+                if after < before {
+                    self.shrunk_at = now;
+                }
                 self.on_compacted(now, server, TopicPartition { topic, partition });
             }
             _ => self.on_log_event(index, server, traced),

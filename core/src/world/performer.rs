@@ -54,10 +54,11 @@ impl World {
             }
             Occurrence::Fault(fault) => self.befall(fault),
             Occurrence::Heal => self.heal(),
-            // A log of hundreds of small segments takes as many Fetches.
+            // A log of hundreds of small segments takes as many Fetches, and as many steps of compaction.
             Occurrence::Deadline
-                if self.phase == Phase::Reading
-                    && self.visitors.iter().any(|visitor| visitor.is_reading_on(self.now)) =>
+                if self.now.since(self.invariants.shrunk_at) < READ_PATIENCE
+                    || self.phase == Phase::Reading
+                        && self.visitors.iter().any(|visitor| visitor.is_reading_on(self.now)) =>
             {
                 self.schedule.push(self.now + READ_PATIENCE, Occurrence::Deadline);
             }

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use super::{
     clock::Clock,
-    fault::{self, FAULTS, Fault, LOSSY},
+    fault::{self, FAULTS, Fault, LOSSY, VOTERS_CHANGE},
     history::Key,
 };
 use crate::{
@@ -61,8 +61,12 @@ pub struct Swarm {
     pub members: u32,
     /// So many of the members begin with the protocol that the others have not, and change it with each of their processes.
     pub migrants: u32,
+    /// So many of the members are static ones: each of their processes takes the place of the one before (KIP-345).
+    pub statics: u32,
     /// The last so many do nothing but transfers, each a transaction.
     pub movers: u32,
+    /// So many of these speak as clients before KIP-890 do. A request of theirs that comes twice (N2, N8) may tear a transaction.
+    pub elders: u32,
     /// How long faults go on.
     pub duration: Duration,
     pub row: Row,
@@ -164,8 +168,8 @@ impl ClusterTimes {
 
 /// What a visitor can be up to: it produces; reads; makes, changes and deletes topics that come and go; deletes records
 /// and changes configs of topics that stay; asks what there is; calls what its client does not know of; moves their partitions and
-/// has leaders elected.
-pub const WORK: [&str; 7] = ["send", "poll", "churn", "administer", "ask", "call", "reassign"];
+/// has leaders elected; and, only where a text says so, does what operators rarely do.
+pub const WORK: [&str; 8] = ["send", "poll", "churn", "administer", "ask", "call", "reassign", "operate"];
 
 impl Swarm {
     /// A world in which nothing happens that nobody asked for.
@@ -180,7 +184,9 @@ impl Swarm {
             visitors: 1,
             members: 0,
             migrants: 0,
+            statics: 0,
             movers: 0,
+            elders: 0,
             duration: Duration::ZERO,
             row: Row::Append,
             config: BrokerConfig::default(),
@@ -224,7 +230,8 @@ impl Swarm {
         };
         // What nobody promises anything after is rare, or nobody would be promised anything for long.
         let odds = |code: &str| if LOSSY.contains(&code) { 8 } else { 2 };
-        let faults: Vec<&'static str> = FAULTS.into_iter().filter(|code| rng.below(odds(code)) == 0).collect();
+        let faults = FAULTS.into_iter().filter(|code| *code != VOTERS_CHANGE && rng.below(odds(code)) == 0);
+        let faults: Vec<&'static str> = faults.collect();
         let mut drawn = Self {
             seed,
             brokers: 1,
@@ -235,7 +242,9 @@ impl Swarm {
             visitors: 2 + rng.below(3) as u32 + if slow { 3 } else { 0 },
             members: 0,
             migrants: 0,
+            statics: 0,
             movers: 0,
+            elders: 0,
             duration: Duration::from_secs(60),
             row,
             config,
@@ -249,7 +258,7 @@ impl Swarm {
             latency: if slow { span(1_000, 300_000) } else { span(50, 5_000) },
             cut: [Cut::Whole, Cut::Pieces, Cut::Pieces, Cut::Bytes][rng.below(4) as usize],
             storage: if rng.below(3) == 0 { span(1_000, 100_000) } else { span(50, 3_000) },
-            work: WORK.to_vec(),
+            work: WORK.into_iter().filter(|work| *work != "operate").collect(),
             beat: 15_000 + rng.below(50_000) as u32,
             messages: 1_000,
             topics: 1 + rng.below(2) as u32,

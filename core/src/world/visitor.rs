@@ -57,6 +57,8 @@ pub struct Visitor {
     calls: u64,
     /// What it sends past its client.
     pub(super) frames: Vec<Bytes>,
+    /// How many stay.
+    topics: u32,
     /// The topics that stay are to be made before anything else.
     has_topics: bool,
     values: u64,
@@ -139,6 +141,7 @@ impl Visitor {
         options.first_sequence = swarm.first_sequence;
         let mover = mover::of(swarm, index).map(|(mover, id)| {
             options.producer.transactional_id = id;
+            options.is_before_kip_890 = swarm.visitors - index <= swarm.elders;
             options.producer.transaction_timeout = Duration::from_secs(10);
             mover
         });
@@ -148,6 +151,7 @@ impl Visitor {
             client: Client::new(options.clone()),
             options,
             frames: Vec::new(),
+            topics: swarm.topics,
             has_topics: false,
             rng: Rng::new(rng.next_u64() ^ swarm.seed),
             work: Work::Busy,

@@ -1,4 +1,4 @@
-//! The hand-written scenarios in `tests/scenarios`, by name.
+//! Scenarios by name: the hand-written ones in `tests/scenarios`, and storms.
 
 use std::{
     fs,
@@ -7,6 +7,10 @@ use std::{
 
 use ottla_core::world::scenario::Scenario;
 
+use super::storm;
+
+/// No file has this name: each seed draws a text of its own.
+pub const STORMS: &str = "storms";
 /// It fails, always: whoever does not notice tests nothing.
 pub const CANARY: &str = "canary";
 
@@ -17,7 +21,8 @@ fn folder() -> PathBuf {
 /// A text, which other seeds make other worlds of.
 #[derive(Clone, Debug)]
 pub struct Story {
-    text: String,
+    /// `None`: a storm's.
+    text: Option<String>,
     /// As it is written.
     pub scenario: Scenario,
 }
@@ -25,7 +30,10 @@ pub struct Story {
 impl Story {
     /// With another randomness; if it says a seed, all that it does not say is drawn anew.
     pub fn with_seed(&self, seed: u64) -> Scenario {
-        Scenario::parse_with_seed(&self.text, seed).unwrap_or_else(|_| self.scenario.clone())
+        match &self.text {
+            Some(text) => Scenario::parse_with_seed(text, seed).unwrap_or_else(|_| self.scenario.clone()),
+            None => storm::of_seed(seed),
+        }
     }
 }
 
@@ -33,7 +41,7 @@ impl Story {
 pub fn names() -> Vec<String> {
     let entries = fs::read_dir(folder()).into_iter().flatten().filter_map(Result::ok);
     let names = entries.filter_map(|entry| Some(entry.file_name().to_str()?.strip_suffix(".txt")?.to_owned()));
-    let mut names: Vec<String> = names.collect();
+    let mut names: Vec<String> = names.chain([STORMS.to_owned()]).collect();
     names.sort();
     names
 }
@@ -43,6 +51,9 @@ pub fn names() -> Vec<String> {
 /// # Errors
 /// One line: there is no such story, or what is wrong with it.
 pub fn load(name: &str) -> Result<Story, String> {
+    if name == STORMS {
+        return Ok(Story { text: None, scenario: storm::of_seed(1) });
+    }
     let is_name = names().iter().any(|known| known == name);
     let path = if is_name { folder().join(format!("{name}.txt")) } else { PathBuf::from(name) };
     if !is_name && !path.is_file() {
@@ -50,7 +61,7 @@ pub fn load(name: &str) -> Result<Story, String> {
     }
     let text = text_of(&path)?;
     let scenario = parse(&path, &text)?;
-    Ok(Story { text, scenario })
+    Ok(Story { text: Some(text), scenario })
 }
 
 /// # Errors

@@ -15,11 +15,14 @@ use crate::{
     },
 };
 
-/// All kinds that a world of one broker knows.
-pub const FAULTS: [&str; 29] = [
+/// All kinds that can be asked for.
+pub const FAULTS: [&str; 30] = [
     "N1", "N2", "N3", "N4", "N5", "N6", "N7", "N8", "K1", "K2", "K3", "K4", "K5", "K6", "K8", "D1", "D2", "D3", "D4",
-    "D5", "D6", "D7", "I1", "I2", "I4", "I5", "I6", "I7", "I8",
+    "D5", "D6", "D7", "I1", "I2", "I4", "I5", "I6", "I7", "I8", "O3",
 ];
+
+/// Only where a text says so: no seed by itself has voters.
+pub const VOTERS_CHANGE: &str = "O3";
 
 /// After which nothing more is promised of a log, or of all of a disk.
 pub const LOSSY: [&str; 6] = ["K5", "D2", "D3", "D4", "I6", "I8"];
@@ -56,13 +59,15 @@ impl Drawing<'_> {
     fn fault(&mut self, at: Instant, code: &str) {
         // Voters known by their ids alone promise nothing without their disks: it befalls others, or is a mere kill.
         let is_lossy = self.swarm.voters > 0 && self.takes_what_is_durable(code);
-        let code = if is_lossy && self.swarm.brokers == self.swarm.voters { "K1" } else { code };
+        let may_all_vote = self.swarm.brokers == self.swarm.voters || self.swarm.faults.contains(&VOTERS_CHANGE);
+        let code = if is_lossy && may_all_vote { "K1" } else { code };
         self.spared = if is_lossy && code != "K1" { self.swarm.voters } else { 0 };
         let fault = match code.as_bytes()[0] {
             b'N' if code == "N5" => return self.partition(at),
             b'N' if code == "N6" => return self.swizzle(at),
             b'N' => self.of_network(code),
             b'K' => self.of_process(code),
+            b'O' => return self.change_voter(at),
             b'D' if code == "D2" => return self.rot(at),
             b'D' => self.of_disk(code),
             _ => self.of_database(code),
@@ -80,6 +85,13 @@ impl Drawing<'_> {
                 self.drawn.push((at, Fault::RaiseVersion { server }));
             }
         }
+    }
+
+    /// O3, and before that what it needs.
+    fn change_voter(&mut self, at: Instant) {
+        let (asked, server, votes) = (self.server(), self.server(), self.below(2) == 0);
+        let soon = at + self.millis(500);
+        self.drawn.extend([(at, Fault::RaiseVersion { server: asked }), (soon, Fault::ChangeVoter { server, votes })]);
     }
 
     fn takes_what_is_durable(&self, code: &str) -> bool {

@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use super::ghost::records;
 use crate::{
-    controller::Image,
+    controller::{ELIGIBLE_LEADER_REPLICAS, Image},
     ids::{Offset, TopicPartition},
     record::{Batch, internal::MetadataRecord},
     sorted::SortedMap,
@@ -20,6 +20,8 @@ pub(super) struct Clearings {
     cleared: SortedMap<Arc<str>, Offset>,
     /// Of each partition, the last record that said anything of who may lead it.
     changed: SortedMap<TopicPartition, Offset>,
+    /// For some time none were kept at all: the last one in sync stays so then, however it comes back.
+    pub were_turned_off: bool,
 }
 
 impl Clearings {
@@ -27,6 +29,9 @@ impl Clearings {
         for record in records(batch).filter(|_| !batch.header().is_control()) {
             match record.value.and_then(|value| MetadataRecord::decode(&value).ok()) {
                 Some(MetadataRecord::ClearElr(of)) => _ = self.cleared.insert(of.topic_name, record.offset),
+                Some(MetadataRecord::FeatureLevel(of)) => {
+                    self.were_turned_off |= *of.name == *ELIGIBLE_LEADER_REPLICAS && of.feature_level == 0;
+                }
                 Some(MetadataRecord::PartitionChange(of))
                     if of.isr.is_some() || of.eligible_leader_replicas.is_some() || of.last_known_elr.is_some() =>
                 {

@@ -1,6 +1,6 @@
 //! What must come about once everything is healed, and what is checked when all is over.
 
-use super::{Checked, Invariants, bounds, groups, id_of, in_sync, quorum, transactions};
+use super::{Checked, Invariants, bounds, groups, id_of, in_sync, index_of, leftovers, transactions};
 use crate::{
     ids::TopicPartition,
     time::Instant,
@@ -25,16 +25,13 @@ impl Invariants {
 
     fn check_settled(&mut self, now: Instant, servers: &[Server]) -> Checked {
         self.quorum.check_settled(servers)?;
-        self.check_partitions_settled(now, servers)
-    }
-
-    fn check_partitions_settled(&self, now: Instant, servers: &[Server]) -> Checked {
         let is_damaged = |server: &Server, id| self.damage.is_in_log(server, id);
         in_sync::check_settled(servers, is_damaged)?;
         if self.are_decisions_kept() {
             transactions::check_settled(servers)?;
         }
-        bounds::check(now, servers, is_damaged)
+        bounds::check(now, servers, is_damaged)?;
+        servers.iter().filter(|server| !self.damage.is_on(index_of(server))).try_for_each(leftovers::check)
     }
 
     /// A coordinator that lost what it had decided of a transaction may decide otherwise, or never.
@@ -48,20 +45,16 @@ impl Invariants {
             self.has_group_read = true;
             self.mark("group read to its end");
         }
-        self.has_group_read || !self.must_group_read(swarm, servers)
+        self.has_group_read || !self.must_group_read(swarm)
     }
 
     /// Readers of what is committed wait for every transaction's end, and there is none of one whose coordinator lost it.
-    fn must_group_read(&self, swarm: &Swarm, servers: &[Server]) -> bool {
-        self.damage.is_none() && (swarm.movers == 0 || self.are_decisions_kept()) && !self.is_coordinator_lost(servers)
-    }
-
-    fn is_coordinator_lost(&self, servers: &[Server]) -> bool {
-        self.replication.losses.has_lost(|_| true) && in_sync::is_coordinator_lost(servers)
+    fn must_group_read(&self, swarm: &Swarm) -> bool {
+        self.damage.is_none() && (swarm.movers == 0 || self.are_decisions_kept())
     }
 
     fn expect_group_read(&mut self, now: Instant, swarm: &Swarm, servers: &[Server]) {
-        if !self.has_group_read && self.must_group_read(swarm, servers) {
+        if !self.has_group_read && self.must_group_read(swarm) {
             let result = groups::check_read(swarm, servers).map(|_| ());
             self.expect(now, result);
         }
@@ -78,6 +71,8 @@ impl Invariants {
         visitors: &[Visitor],
     ) -> bool {
         if phase == Phase::Reading && visitors.iter().all(|visitor| visitor.is_quiet() && visitor.has_read_all()) {
+            let result = self.check_settled(now, servers);
+            self.expect(now, result);
             self.violated(now, "P2", "nobody asks any more, and somebody waits".to_owned());
         }
         // Whoever needs a coordinator whose log is damaged waits until another broker leads it.
@@ -89,13 +84,6 @@ impl Invariants {
         };
         if servers.iter().any(is_held_up) {
             self.mark("a coordinator cannot read its log");
-            return true;
-        }
-        if self.is_coordinator_lost(servers) {
-            self.mark("a coordinator waits for an unclean election");
-            // Nobody has asked before how much all are to know, and the metadata log grows all the time.
-            let result = quorum::check_settled(servers, 0).and_then(|()| self.check_partitions_settled(now, servers));
-            self.expect(now, result);
             return true;
         }
         if phase != Phase::Over {
@@ -122,6 +110,8 @@ impl Invariants {
         }
         let result = self.check_settled(now, servers);
         self.expect(now, result);
+        let result = self.replication.check_agreed(servers, |server, id| self.damage.is_in_log(server, id));
+        self.expect(now, result);
         if self.damage.is_none() {
             let result = servers.iter().try_for_each(groups::check_replay);
             self.expect(now, result);
@@ -130,7 +120,7 @@ impl Invariants {
         self.expect_group_read(now, swarm, servers);
         if !self.are_decisions_kept() {
             self.mark("something was lost or damaged, as it may be");
-        } else if history.transfers().next().is_some() && !self.is_left_to_nobody(servers, |_| true) {
+        } else if history.transfers().next().is_some() {
             self.mark("transactions were checked to their ends");
             let result = transactions::check_ended(swarm, servers, history);
             self.expect(now, result);
@@ -165,16 +155,9 @@ impl Invariants {
         self.replication.losses.has_lost(|lost| lost.partition == key.partition && is_meant(lost))
     }
 
-    /// Whether a partition that `is_meant` waits for an operator (`eligible.rs`): nobody reads it, and no transaction ends in it.
-    fn is_left_to_nobody(&self, servers: &[Server], is_meant: impl Fn(TopicPartition) -> bool) -> bool {
-        let Some(image) = in_sync::controller(servers) else { return false };
-        image.topics().partitions().any(|(id, _)| is_meant(id) && self.quorum.clearings.has_left_nobody(image, id))
-    }
-
     /// R1: what was acknowledged has been read once more. L3: `acks=all` succeeds where enough replicas are in sync.
     fn check_last_calls(&self, servers: &[Server], history: &History) -> Checked {
-        let is_forgotten = |key| self.is_left_to_nobody(servers, |id| Some(id) == partition_of(servers, key));
-        if let Some(key) = history.unread().find(|key| !self.has_lost(*key) && !is_forgotten(*key)) {
+        if let Some(key) = history.unread().find(|key| !self.has_lost(*key)) {
             let decided = partition_of(servers, key).and_then(|id| in_sync::controller(servers)?.partition(id));
             return Err((
                 "unseen",

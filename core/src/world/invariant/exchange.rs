@@ -9,14 +9,15 @@ use std::collections::VecDeque;
 use bytes::Bytes;
 
 pub(super) use self::asked::Kept as KeptBatch;
-use self::asked::{Asked, Kept};
+use self::asked::{Asked, Kept, Replicas};
 use super::Checked;
 use crate::{
+    config::BrokerConfig,
     ids::{ConnectionId, Offset, RequestId, TopicPartition},
     sorted::{SortedMap, SortedSet},
     time::Instant,
     trace::Event,
-    world::server::Server,
+    world::{server::Server, swarm::Swarm},
 };
 
 /// Bytes of a frame that are looked at: a request says in front how it wants to be answered.
@@ -27,8 +28,7 @@ const FRAME_BYTES_MAX: u32 = 100 * 1024 * 1024;
 /// All connections to all brokers.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Exchanges {
-    /// Partitions have more than one replica.
-    is_replicated: bool,
+    replicas: Replicas,
     connections: SortedMap<ConnectionId, Connection>,
     /// Requests that brokers have in hand.
     of: SortedMap<(u32, RequestId), ConnectionId>,
@@ -81,8 +81,9 @@ impl Connection {
 }
 
 impl Exchanges {
-    pub fn new(is_replicated: bool) -> Self {
-        Self { is_replicated, ..Self::default() }
+    pub fn new(swarm: &Swarm) -> Self {
+        let may_be_throttled = swarm.config.leader_throttled_rate < BrokerConfig::default().leader_throttled_rate;
+        Self { replicas: Replicas { are_several: swarm.is_replicated(), may_be_throttled }, ..Self::default() }
     }
 
     /// Bytes came to a broker. `on_request` is given the front of each frame that is whole by them.
@@ -236,7 +237,7 @@ impl Exchanges {
         if asked.correlation != Some(correlation) {
             return Err(("P1", format!("{correlation} is answered on {id} before {:?}", asked.correlation)));
         }
-        asked.check_answer(frame, self.is_replicated)
+        asked.check_answer(frame, self.replicas)
     }
 
     fn forget(&mut self, server: u32, asked: &Asked) {

@@ -100,7 +100,8 @@ impl GroupGhost {
         for (member, found) in &group.members {
             let key = (server, life, Arc::clone(id), Arc::clone(member));
             let before = self.epochs.insert(key, found.epoch).unwrap_or_default();
-            if found.epoch < before {
+            // Below 0 a static member is away.
+            if (0..before).contains(&found.epoch) {
                 return Err(("G2", format!("{member} of {id} falls from epoch {before} to {}", found.epoch)));
             }
         }

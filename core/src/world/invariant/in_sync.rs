@@ -3,7 +3,6 @@
 
 use super::{Checked, ghost::log_in, losses::Losses};
 use crate::{
-    config::topic::{OFFSETS_TOPIC, TRANSACTIONS_TOPIC},
     controller::{Image, image::PartitionRegistration},
     ids::*,
     log::DirState,
@@ -94,39 +93,24 @@ pub(super) fn takes_records(leader: &Partition) -> bool {
     leader.is_led() && leader.placement().map_or(1, |placement| placement.in_sync.len()) >= min
 }
 
-/// Whether all who had everything of a coordinator's partition have lost it, and its last leader has another disk. Nobody leads it
-/// then before an operator says that the rest will do, and a world has none.
-pub(super) fn is_coordinator_lost(servers: &[Server]) -> bool {
-    let Some(image) = controller(servers) else { return false };
-    let topics = [OFFSETS_TOPIC, TRANSACTIONS_TOPIC].into_iter().filter_map(|name| image.topic_named(name));
-    topics.flat_map(|topic| topic.partitions().values()).any(|decided| {
-        let is_last_empty = decided.last_known_eligible.iter().any(|last| has_another_disk(image, decided, *last));
-        decided.in_sync.is_empty() && decided.eligible.is_empty() && is_last_empty
-    })
+/// Whether none who is in sync or eligible could lead, and there is a disk left that had records: somebody must say that it will do.
+pub(super) fn is_stranded(image: &Image, decided: &PartitionRegistration) -> bool {
+    let is_there = |replica: &BrokerId| image.is_active(*replica) && !has_another_disk(image, decided, *replica);
+    !decided.in_sync.iter().chain(&decided.eligible).any(is_there)
+        && !decided.replicas.iter().all(|replica| has_another_disk(image, decided, *replica))
 }
 
 fn has_another_disk(image: &Image, decided: &PartitionRegistration, replica: BrokerId) -> bool {
     image.broker(replica).is_some_and(|broker| !broker.has_online(decided.directory(replica).unwrap_or_default()))
 }
 
-/// L2: every partition has a leader. L4: every replica is in sync and has all there is. L6: no reassignment is half done. L9:
+/// L2: every partition has a leader. L4: every replica is in sync, has all there is and knows it. L6: no reassignment is half done. L9:
 /// what a leader proposed is resolved. Nobody can copy what is damaged at its leader.
 pub(super) fn check_settled(servers: &[Server], is_damaged: impl Fn(&Server, TopicPartition) -> bool) -> Checked {
     let Some(image) = controller(servers) else { return Ok(()) };
     let is_whole = |id: &TopicPartition| !servers.iter().any(|server| is_damaged(server, *id));
     for (id, decided) in image.topics().partitions().filter(|(id, _)| is_whole(id)) {
-        let is_there = |replica: &&BrokerId| {
-            let broker = image.broker(**replica).filter(|broker| broker.is_active());
-            broker.is_some_and(|broker| broker.has_online(decided.directory(**replica).unwrap_or_default()))
-        };
-        let Some(leader) = decided.leader else {
-            match decided.in_sync.iter().chain(&decided.eligible).find(is_there) {
-                Some(replica) => return Err(("L2", format!("{id:?}: nobody leads, and {replica} could: {decided:?}"))),
-                // Who had everything has lost it: somebody must say that the rest will do.
-                None if !decided.replicas.iter().all(|replica| has_another_disk(image, decided, *replica)) => continue,
-                None => return Err(("L2", format!("{id:?}: nobody leads, and no record is left to wait for"))),
-            }
-        };
+        let Some(leader) = decided.leader else { return Err(("L2", format!("{id:?}: nobody leads: {decided:?}"))) };
         if decided.in_sync.len() < decided.replicas.len() {
             return Err(("L4", format!("{id:?}: not all are in sync: {decided:?}")));
         }
@@ -141,11 +125,17 @@ pub(super) fn check_settled(servers: &[Server], is_damaged: impl Fn(&Server, Top
         if led.is_changing_in_sync() {
             return Err(("L9", format!("{id:?}: a change of who is in sync is not resolved")));
         }
-        let end = led.log().log_end_offset();
+        // Its own retention may have taken more.
+        let start = led.log().log_start_offset();
+        let place =
+            |of: &Partition| (of.log().log_start_offset().min(start), of.high_watermark(), of.log().log_end_offset());
         for replica in &decided.replicas {
-            let found = at(*replica).map(|found| found.log().log_end_offset());
-            if found != Some(end) {
-                return Err(("L4", format!("{id:?}: {replica} is at {found:?}, and its leader at {end}")));
+            let (found, leaders) = (at(*replica).map(place), place(led));
+            if found != Some(leaders) {
+                return Err((
+                    "L4",
+                    format!("{id:?}: start, watermark and end of {replica} are {found:?}, its leader's {leaders:?}"),
+                ));
             }
         }
     }

@@ -7,6 +7,8 @@ use super::{
     ghost::{log_in, log_of},
     index_of,
     letting_go::Move,
+    losses::Evidence,
+    producers,
 };
 use crate::{
     controller::Catalog,
@@ -79,10 +81,28 @@ impl Invariants {
                 self.replication.on_joined(server, TopicPartition { topic, partition }, BrokerId(replica));
             }
             Event::LeaderChanged { topic, partition, epoch, leader } => {
-                let result = self.replication.on_leader(server, TopicPartition { topic, partition }, epoch, leader);
+                let id = TopicPartition { topic, partition };
+                if leader == server.id.0 {
+                    self.on_elected(server, id);
+                }
+                let result = self.replication.on_leader(server, id, epoch, leader);
                 self.expect(now, result);
             }
             _ => {}
+        }
+    }
+
+    /// Whoever is elected uncleanly may lack what was committed. So may one whose log is damaged: it cannot tell a write that was
+    /// lost from one that was never made, and stays eligible (decision 13).
+    fn on_elected(&mut self, server: &Server, id: TopicPartition) {
+        let is_unclean = is_elected_uncleanly(server, id);
+        if is_unclean {
+            self.mark("an unclean election");
+        }
+        let is_suspect = self.replication.losses.is_suspect(id, index_of(server));
+        if is_unclean || self.damage.is_in_log(server, id) || is_suspect && self.quorum.clearings.were_turned_off {
+            self.replication.losses.suspect(id, index_of(server), Evidence::InItsLog);
+            self.replication.losses.expose(id);
         }
     }
 
@@ -206,8 +226,20 @@ impl Invariants {
             let is_damaged = self.damage.is_in(server, log.directory());
             if log.committed_end() == log.log_end_offset() && topics.dir.is_idle() && !is_damaged {
                 let result = log_of(server, id, is_damaged).and_then(|_| files::check(server, id, log));
+                // Clocks drift.
+                let may_expire =
+                    self.faults.contains_key("K6") || now.since(Instant(0)) * 2 >= log.producers().expiration();
+                let result = result.and_then(|()| producers::check(server, id, log, may_expire));
                 self.expect(now, result);
             }
         }
     }
+}
+
+/// By its topic's leave. Who led last is elected in that way without it, and excuses nothing.
+fn is_elected_uncleanly(server: &Server, id: TopicPartition) -> bool {
+    let Some(topics) = server.node.as_ref().and_then(|node| node.topics()) else { return false };
+    let decided = topics.catalog.image().and_then(|image| image.partition(id));
+    decided.is_some_and(|decided| decided.is_recovering)
+        && topics.partitions.get(id).is_some_and(|partition| partition.config().unclean_leader_election)
 }

@@ -3,6 +3,7 @@
 //! ```text
 //! a replica:    sound ──its broker may have lost something──▶ suspect ──in sync again──▶ sound
 //! a partition:  kept ──`min.insync.replicas` suspects at once──▶ exposed ──something is seen to be gone──▶ lost
+//!                 └───────────── an unclean election ──────────────┘
 //! ```
 //! Of what is kept, a loss is a violation. Of what is only exposed, what clients saw is still checked.
 
@@ -54,6 +55,11 @@ impl Losses {
                 self.lost.insert(id);
             }
         }
+    }
+
+    /// Anybody may lead it, whatever it has.
+    pub fn expose(&mut self, id: TopicPartition) {
+        self.exposed.insert(id);
     }
 
     /// It is in sync again, with all that was committed.

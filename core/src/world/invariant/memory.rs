@@ -18,6 +18,11 @@ pub(super) struct Seen {
 }
 
 impl Seen {
+    /// K8: the bound may have been the whole one for a moment since the last look.
+    pub fn on_lowered(&mut self) {
+        self.request_bound = u64::MAX;
+    }
+
     /// `frame_max`, `piece_max`: the largest frame and the largest piece that came so far.
     pub fn check(&mut self, broker: &Broker, frame_max: u64, piece_max: u64) -> Checked {
         let topics = broker.topics();

@@ -1,4 +1,4 @@
-//! What must hold among the members of the metadata quorum: Q1 to Q10, Q12, L12, and L1, L5 once all is healed.
+//! What must hold among the members of the metadata quorum: Q1 to Q12, L12, and L1, L5 once all is healed.
 //!
 //! Each member is compared with what it was when it was looked at last: nothing is read of a log in which nothing moved.
 //! Voters are as configured, by their ids alone: one whose disk is replaced may forget a vote and what was committed
@@ -33,7 +33,6 @@ const RESTARTS: Duration = Duration::from_secs(20);
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct QuorumGhost {
-    voters: u32,
     fetch_timeout: Duration,
     /// Once healed, who leads is settled within this.
     calm_after: Duration,
@@ -46,12 +45,12 @@ pub(super) struct QuorumGhost {
     /// As they were first committed, from offset 0.
     committed: Runs<ghost::Kept>,
     committed_end: Offset,
-    /// What the leader of each epoch had beyond that when it was last seen.
-    proposed: SortedMap<LeaderEpoch, Vec<Batch>>,
     pub clearings: Clearings,
     /// What the image came to at the newest offsets.
     images: SortedMap<Offset, u64>,
     members: SortedMap<u32, Seen>,
+    /// When a leader last had other voters than before.
+    pub voters_changed_at: Instant,
     /// Who decided last, unless its process ended since.
     controller: Option<u32>,
     /// When it did.
@@ -63,7 +62,7 @@ pub(super) struct QuorumGhost {
 impl QuorumGhost {
     pub fn new(swarm: &Swarm) -> Self {
         let calm_after = swarm.cluster.election_timeout * 20 + RESTARTS;
-        Self { voters: swarm.voters, fetch_timeout: swarm.cluster.fetch_timeout, calm_after, ..Self::default() }
+        Self { fetch_timeout: swarm.cluster.fetch_timeout, calm_after, ..Self::default() }
     }
 
     pub fn own_bytes(&self) -> u64 {
@@ -87,18 +86,13 @@ impl QuorumGhost {
     pub fn look(&mut self, now: Instant, index: u32, servers: &[Server]) -> Checked {
         let server = &servers[index as usize];
         self.note_controller(now, index, server);
-        self.check_heard(now, server)?;
-        let Some(cluster) = server.node.as_ref().and_then(|node| node.cluster()) else {
-            let stops = server.node.as_ref().is_some_and(|node| node.broker().is_some());
-            if let Some(member) = self.members.get_mut(&index) {
-                member.stops |= stops;
-            }
-            return Ok(());
-        };
-        let before = self.members.get(&index).copied();
-        let has_stopped = |before: Seen| before.stops || (before.has_stopped && before.life == server.life);
-        let found = Seen { has_stopped: before.is_some_and(has_stopped), ..Seen::of(server.life, cluster) };
+        let Some(cluster) = member(server) else { return Ok(()) };
+        let (before, found) = (self.members.get(&index).copied(), Seen::of(server.life, cluster));
         self.members.insert(index, found);
+        if found.is_leader && before.is_some_and(|before| before.is_leader && before.voters != found.voters) {
+            self.voters_changed_at = now;
+        }
+        self.check_heard(now, server)?;
         if before == Some(found) {
             return Ok(());
         }
@@ -110,12 +104,6 @@ impl QuorumGhost {
         self.check_epoch(now, server.id, before, found)?;
         self.check_leader(server, cluster, found)?;
         self.check_high_watermark(servers, server, before, found)?;
-        if found.is_leader {
-            let (mut proposed, range) =
-                (Vec::new(), (METADATA_PARTITION, self.committed_end.max(found.start), found.end));
-            ghost::walk(server, cluster.log().log(), range, |batch| proposed.push(batch))?;
-            self.proposed.insert(found.epoch, proposed);
-        }
         self.check_image(cluster, before, found)
     }
 
@@ -150,7 +138,7 @@ impl QuorumGhost {
     /// L12: nobody stands for election who was not told before that a majority would have it (KIP-996).
     fn check_candidate(&self, server: &Server, before: Seen, found: Seen) -> Checked {
         let is_new = found.role == "candidate" && found.epoch > before.epoch && found.life == before.life;
-        match is_new && self.voters > 1 && before.role != "prospective" {
+        match is_new && found.voters.count_ones() > 1 && before.role != "prospective" {
             true => {
                 Err(("L12", format!("{} stands in epoch {} though it was {}", server.id, found.epoch, before.role)))
             }
@@ -161,13 +149,14 @@ impl QuorumGhost {
     /// L1: a leader from whom no majority fetches leads nobody, and resigns (KAFKA-15489).
     fn check_heard(&mut self, now: Instant, server: &Server) -> Checked {
         let quorum = server.node.as_ref().and_then(|node| node.cluster()).and_then(|cluster| cluster.log().quorum());
-        let Some(Role::Leader(leader)) = quorum.map(Quorum::role) else { return Ok(()) };
+        let Some((quorum, Role::Leader(leader))) = quorum.zip(quorum.map(Quorum::role)) else { return Ok(()) };
         let long = self.fetch_timeout * 3 / 2 + LATE;
         let is_heard = |at: &Instant| *at + long >= now;
         let heard = leader.progress.values().filter(|progress| progress.heard_at.as_ref().is_some_and(is_heard));
-        // Who stood still has heard nobody, and looks as late.
-        let looks_since = leader.since.max(server.paused_until);
-        if looks_since + long >= now || heard.count() as u32 >= self.voters / 2 {
+        // Who stood still has heard nobody, and looks as late. So does one whose voters are others than when it looked last.
+        let looks_since = leader.since.max(server.paused_until).max(self.voters_changed_at);
+        let own = usize::from(quorum.voters().key_of(server.id).is_some());
+        if looks_since + long >= now || own + heard.count() >= quorum.voters().majority() {
             return Ok(());
         }
         Err(("L1", format!("{} leads, and no majority has asked it for anything for {long:?}", server.id)))
@@ -199,16 +188,15 @@ impl QuorumGhost {
             None => _ = self.leaders.insert(found.epoch, id),
         }
         // Q5: a vote is durable before it is told. Of who has lost its disk nobody knows.
-        let has_voted = |index: &u32| {
-            let durable = self.members.get(index).map(|member| member.durable);
+        let has_voted = |index: u32| {
+            let durable = self.members.get(&index).map(|member| member.durable);
             durable.is_none_or(|durable| match durable.epoch == found.epoch {
                 true => durable.voted.is_some_and(|voted| voted.id == id),
                 false => durable.epoch > found.epoch,
             })
         };
-        let votes = (0..self.voters).filter(has_voted).count() as u32;
-        if votes <= self.voters / 2 {
-            return Err(("Q5", format!("{id} leads epoch {} with {votes} votes that are durable", found.epoch)));
+        if !found.is_majority(has_voted) {
+            return Err(("Q5", format!("{id} leads epoch {} with too few votes that are durable", found.epoch)));
         }
         if found.end < self.committed_end {
             let (end, committed) = (found.end, self.committed_end);
@@ -220,7 +208,7 @@ impl QuorumGhost {
 
     /// Q2: below their high watermarks all logs agree.
     fn compare(&self, code: &'static str, server: &Server, (from, to): (Offset, Offset)) -> Checked {
-        let Some(cluster) = server.node.as_ref().and_then(|node| node.cluster()) else { return Ok(()) };
+        let Some(cluster) = member(server) else { return Ok(()) };
         let found = ghost::batches_between(server, cluster.log().log(), METADATA_PARTITION, (from, to))?;
         let first = self.committed.partition_point(|kept| kept.base() < from);
         let mut expected = self.committed.iter_from(first).take_while(|kept| kept.base() < to);
@@ -263,26 +251,21 @@ impl QuorumGhost {
         }
         let from = known.max(found.start);
         self.compare("Q2", server, (from, high_watermark.min(self.committed_end)))?;
-        self.commit(servers, server, high_watermark)
+        self.commit(servers, server, same, found)
     }
 
     /// Q4: what is committed is durable on a majority of the voters.
-    fn commit(&mut self, servers: &[Server], server: &Server, to: Offset) -> Checked {
-        let Some(cluster) = server.node.as_ref().and_then(|node| node.cluster()) else { return Ok(()) };
+    fn commit(&mut self, servers: &[Server], server: &Server, before: Option<Seen>, found: Seen) -> Checked {
+        let Some(cluster) = member(server) else { return Ok(()) };
+        let to = found.high_watermark;
         if to <= self.committed_end {
             return Ok(());
         }
         let log = cluster.log().log();
-        // Nobody sees what a leader commits in the turn in which it stops, and its snapshot may have taken the place of that.
-        if let Some(snapshot) = cluster.log().latest_snapshot().filter(|last| last.offset > self.committed_end) {
-            let proposed = self.proposed.remove(&snapshot.epoch).unwrap_or_default();
-            proposed.iter().for_each(|batch| self.take_committed(batch, snapshot.offset));
-        }
         ghost::walk(server, log, (METADATA_PARTITION, self.committed_end, to), |batch| {
             self.take_committed(&batch, to)
         })?;
         self.committed_end = to;
-        self.proposed.retain(|_, batches| batches.last().is_some_and(|last| last.header().last_offset() >= to));
         let Some(last) = self.committed.last() else { return Ok(()) };
         let is_other = |index: u32| {
             let server = &servers[index as usize];
@@ -292,14 +275,11 @@ impl QuorumGhost {
             });
             found.is_some_and(|found| found != *last)
         };
-        let holds = |index: &u32| {
-            let may_hold = |member: &Seen| member.synced_end >= to || member.stops;
-            self.members.get(index).is_some_and(may_hold) && !is_other(*index)
-        };
-        let holders = (0..self.voters).filter(holds).count() as u32;
-        match holders > self.voters / 2 {
+        let holds = |index| self.members.get(&index).is_some_and(|member| member.synced_end >= to) && !is_other(index);
+        // It may have changed them in the same turn, after it committed.
+        match found.is_majority(holds) || before.is_some_and(|before| before.is_majority(holds)) {
             true => Ok(()),
-            false => Err(("Q4", format!("{to} is committed, and durable on {holders} of {}", self.voters))),
+            false => Err(("Q4", format!("{to} is committed, and durable on no majority of {:b}", found.voters))),
         }
     }
 
@@ -314,7 +294,7 @@ impl QuorumGhost {
     /// Q9: images at the same offset are equal everywhere. Q10: nothing is applied that is not committed.
     fn check_image(&mut self, cluster: &Cluster, before: Option<Seen>, found: Seen) -> Checked {
         let (id, end) = (cluster.log().me().id, found.image_end);
-        if end > self.committed_end && !found.has_stopped {
+        if end > self.committed_end {
             return Err(("Q10", format!("{id} has applied {end}, and {} is committed", self.committed_end)));
         }
         let is_known = before.is_some_and(|before| before.image_end == end && before.life == found.life);
@@ -331,6 +311,11 @@ impl QuorumGhost {
             false => Err(("Q9", format!("the image of {id} at {end} is {digest:x}, and elsewhere {first:x}"))),
         }
     }
+}
+
+/// A leader may commit in the very turn in which it stops.
+fn member(server: &Server) -> Option<&Cluster> {
+    server.node.as_ref()?.last_cluster()
 }
 
 /// L1: there is one controller, and all know it. L5: every broker serves, and has the metadata up to `target`: behind that

@@ -80,6 +80,11 @@ impl ReplicationGhost {
         }
     }
 
+    /// Whether something of it was committed, and none of that may be gone.
+    pub fn must_keep(&self, id: TopicPartition) -> bool {
+        self.committed.get(&id).is_some_and(|committed| committed.end > 0) && !self.losses.is_exposed(id)
+    }
+
     /// R7: a partition has at most one leader per epoch, and epochs at a broker only rise. R1: who leads has everything that was committed.
     pub fn on_leader(&mut self, server: &Server, id: TopicPartition, epoch: LeaderEpoch, leader: i32) -> Checked {
         if !self.is_replicated || leader < 0 {
@@ -193,6 +198,29 @@ impl ReplicationGhost {
                 Some(known) => {
                     let what = format!("{id:?}: {} has {batch:?} where {known:?} was committed", server.id);
                     return Err(("R3", what));
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// R3, once all are in sync: whatever was lost on the way, every replica has what its leader has (KIP-101, KIP-279).
+    pub fn check_agreed(&self, servers: &[Server], is_damaged: impl Fn(&Server, TopicPartition) -> bool) -> Checked {
+        for (id, decided) in in_sync::controller(servers).into_iter().flat_map(|image| image.topics().partitions()) {
+            let replicas =
+                servers.iter().filter(|server| decided.in_sync.contains(&server.id) && !is_damaged(server, id));
+            let logs = replicas.filter_map(|server| Some((server, log_in(server, id)?)));
+            let Some((leader, led)) = logs.clone().find(|(server, _)| Some(server.id) == decided.leader) else {
+                continue;
+            };
+            for (server, log) in logs.filter(|(server, _)| server.id != leader.id) {
+                let from = log.log_start_offset().max(led.log_start_offset()).max(self.compacted_to(id));
+                let range = (from, led.log_end_offset());
+                let (own, leaders) =
+                    (batches_between(server, log, id, range)?, batches_between(leader, led, id, range)?);
+                if own != leaders {
+                    let first = own.iter().zip(&leaders).find(|(own, leaders)| own != leaders);
+                    return Err(("R3", format!("{id:?}: {} has not what its leader has: {first:?}", server.id)));
                 }
             }
         }

@@ -6,17 +6,18 @@ use bytes::Bytes;
 
 use super::{
     super::{
-        Phase, World, caller,
+        Phase, World,
         fault::Fault,
         network::{Lateness, Path, Peer},
+        operator,
         schedule::Occurrence,
-        server::{MemoryLimits, StorageMood},
+        server::{MemoryLimits, Server, StorageMood},
         stranger,
         swarm::Row,
     },
     storage::REOPEN_AFTER,
 };
-use crate::{disk::CrashGrain, effect::*, rng::Rng, time::Instant};
+use crate::{disk::CrashGrain, effect::*, node::Node, quorum::ReplicaKey, rng::Rng, time::Instant};
 
 /// After so long whoever stops a broker kills it.
 const STOP_MAX: Duration = Duration::from_secs(10);
@@ -53,7 +54,10 @@ impl World {
                 self.servers[server as usize].is_replaced = true;
             }
             Fault::ClockStep { server, millis } => self.servers[server as usize].clock.step(millis),
-            Fault::RaiseVersion { server } => self.meet_stranger(server, caller::raise_kraft_version()),
+            Fault::RaiseVersion { server } => {
+                self.meet_stranger(server, operator::raise_kraft_version().into_iter().collect())
+            }
+            Fault::ChangeVoter { server, votes } => self.change_voter(server, votes),
             Fault::LowMemory { server, request_bytes, hot_bytes, duration } => {
                 self.take_memory(server, MemoryLimits { request_bytes, hot_bytes }, now + duration);
             }
@@ -111,6 +115,16 @@ impl World {
                 self.hold(connection, to_server, until);
             }
         }
+    }
+
+    /// The first broker that serves is asked, and tells with which log dir the other one is registered.
+    fn change_voter(&mut self, server: u32, votes: bool) {
+        let Some(asked) = self.servers.iter().position(Server::is_serving) else { return };
+        let (id, cluster) =
+            (self.servers[server as usize].id, self.servers[asked].node.as_ref().and_then(Node::cluster));
+        let Some(broker) = cluster.and_then(|cluster| cluster.image().broker(id)) else { return };
+        let frame = operator::change_voter(ReplicaKey { id, directory: broker.default_directory() }, votes);
+        self.meet_stranger(asked as u32, frame.into_iter().collect());
     }
 
     fn send_strangers(&mut self, server: u32, frames: u32) {

@@ -96,7 +96,7 @@ impl World {
 
     /// Somebody who is no client sends `frames`, and is gone after a while. Where brokers have peers, it may come in by
     /// their door.
-    pub(super) fn meet_stranger(&mut self, server: u32, frames: Vec<Bytes>) {
+    pub(in crate::world) fn meet_stranger(&mut self, server: u32, frames: Vec<Bytes>) {
         let is_among_peers = self.servers.len() > 1 && self.rng.below(2) == 0;
         let listener = if is_among_peers { Listener::Broker } else { Listener::Client };
         if !self.servers[server as usize].is_listening(listener) {

@@ -33,6 +33,7 @@
 //! evict storage 1                               I6  it is emptied under the running process
 //! block storage 1 for 3s                        I7  another tab has it
 //! volatile storage 1 room=9000                  I8  it is in memory only, with so much room beyond what is there
+//! add voter 4, remove voter 2                   O3  an operator asks for that, which takes `raise version` before
 //! break call 1 number=17 as=torn                    one storage call: error, quota, abort, unknown, torn, power, done-power
 //! ```
 //! A process that goes down is down for a second where no time is said; what else needs an end says it.
@@ -131,6 +132,10 @@ fn of_process(verb: &str, words: &mut Words<'_>) -> Result<Option<Fault>, Wrong>
         "raise" => {
             words.must_have("version")?;
             Fault::RaiseVersion { server: server(words)? }
+        }
+        "add" | "remove" => {
+            words.must_have("voter")?;
+            Fault::ChangeVoter { server: server(words)?, votes: verb == "add" }
         }
         "low" => {
             words.must_have("memory")?;
@@ -323,6 +328,7 @@ impl fmt::Display for Fault {
                 write!(f, "set clock {number} {sign}{}", Length(Duration::from_millis(millis.unsigned_abs())))
             }
             Self::RaiseVersion { .. } => write!(f, "raise version {number}"),
+            Self::ChangeVoter { votes, .. } => write!(f, "{} voter {number}", if votes { "add" } else { "remove" }),
             Self::LowMemory { request_bytes, hot_bytes, duration, .. } => {
                 write!(f, "low memory {number} requests={request_bytes} batches={hot_bytes} for {}", Length(duration))
             }

@@ -13,6 +13,7 @@ use crate::{
         ConsumerConfig,
         consumer::{Assignor, Assignors, GroupProtocol, IsolationLevel, OffsetReset},
     },
+    error::ErrorCode,
     ids::Offset,
     sorted::SortedMap,
     time::{Instant, Now, Timestamp},
@@ -45,6 +46,7 @@ pub(super) fn of(swarm: &Swarm, index: u32, life: u32) -> Option<Consumer> {
         let (protocol, assignors) = protocol(swarm, index, life);
         let config = ConsumerConfig {
             group: GROUP.to_owned(),
+            instance: if index < swarm.statics { name_of(index) } else { String::new() },
             protocol,
             assignors,
             heartbeat_interval: Duration::from_secs(1),
@@ -65,10 +67,15 @@ pub(super) fn of(swarm: &Swarm, index: u32, life: u32) -> Option<Consumer> {
             metadata_age_max: Duration::from_secs(300),
             seed: u64::from(life) << 32 | u64::from(index),
         });
-        let topics = (0..swarm.topics).map(|topic| topic_name(topic).into()).collect();
-        consumer.subscribe(Instant::default(), Subscription::Topics(topics)).expect("it has a group");
+        subscribe(&mut consumer, Instant::default(), swarm.topics);
         consumer
     })
+}
+
+fn subscribe(consumer: &mut Consumer, now: Instant, topics: u32) {
+    let topics = (0..topics).map(|topic| topic_name(topic).into()).collect();
+    // One that is closed stays so.
+    _ = consumer.subscribe(now, Subscription::Topics(topics));
 }
 
 fn value_of(read: &ConsumerRecord) -> Option<(Offset, Key, u64)> {
@@ -84,7 +91,14 @@ impl Visitor {
         let Some(member) = &mut self.member else { return Vec::new() };
         // What was read is worked off by being read.
         let polled = match &mut self.reader {
-            None => member.poll(now).ok(),
+            None => match member.poll(now) {
+                // What its last process had sent came late, and took the place back.
+                Err(why) if why.code() == Some(ErrorCode::FencedInstanceId) => {
+                    subscribe(member, now, self.topics);
+                    None
+                }
+                polled => polled.ok(),
+            },
             Some(reader) if reader.stalls_until <= now => {
                 reader.note(member.poll(now));
                 None

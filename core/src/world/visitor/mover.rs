@@ -13,7 +13,7 @@ use super::{Visitor, What, name_of, sent, topic_name};
 use crate::{
     client::{
         ClientCall, ClientError, Question, Reply,
-        question::{Acks, GroupMember, PartitionOffset},
+        question::{Acks, Addition, GroupMember, PartitionOffset},
     },
     ids::{BrokerId, Offset},
     time::Instant,
@@ -46,6 +46,8 @@ enum Stage {
 pub(super) enum Move {
     Init,
     Begin,
+    /// Of an elder, before it writes there.
+    Add(Addition),
     Send {
         key: Key,
         values: Vec<u64>,
@@ -68,6 +70,8 @@ pub(super) struct Mover {
     stage: Stage,
     /// What the open transaction has sent.
     values: Vec<(Key, u64)>,
+    /// What an elder has added to it.
+    added: Vec<Addition>,
     /// Up to where it has read, by the open transaction.
     offset: Option<Offset>,
     /// It says so before that ends.
@@ -91,6 +95,7 @@ pub(super) fn of(swarm: &Swarm, index: u32) -> Option<(Mover, String)> {
             visitor: index,
             stage: Stage::Away,
             values: Vec::new(),
+            added: Vec::new(),
             offset: None,
             tells_offset: false,
             coordinator: None,
@@ -124,6 +129,7 @@ impl Visitor {
         if moves >= if sends_more { SENDS_MAX } else { 1 } {
             return None;
         }
+        let offsets = Addition::Offsets(group_of(self.index));
         let next = match mover.stage {
             Stage::Away => Move::Init,
             Stage::Ready if is_ending => Move::Init,
@@ -133,6 +139,10 @@ impl Visitor {
                     topic: self.rng.below(u64::from(swarm.topics)) as u32,
                     partition: self.rng.below(swarm.partitions as u64) as i32,
                 };
+                let addition = Addition::Partition(topic_name(key.topic), key.partition);
+                if self.options.is_before_kip_890 && !mover.added.contains(&addition) {
+                    return (moves == 0).then(|| self.ask_move(swarm, now, Move::Add(addition)));
+                }
                 mover.stage = Stage::Open(left - 1);
                 let count = 1 + self.rng.below(3);
                 let values: Vec<u64> = (0..count).map(|_| self.next_value()).collect();
@@ -141,6 +151,7 @@ impl Visitor {
             }
             Stage::Open(_) if mover.tells_offset && !mover.has_failed => match mover.coordinator {
                 None => Move::Find,
+                Some(_) if self.options.is_before_kip_890 && !mover.added.contains(&offsets) => Move::Add(offsets),
                 Some(coordinator) => {
                     let offset = self.next_value() as Offset;
                     self.mover.iter_mut().for_each(|mover| (mover.offset, mover.tells_offset) = (Some(offset), false));
@@ -154,9 +165,14 @@ impl Visitor {
             }
             Stage::Ending { is_committed } => Move::End { is_committed },
         };
+        Some(self.ask_move(swarm, now, next))
+    }
+
+    fn ask_move(&mut self, swarm: &Swarm, now: Instant, next: Move) -> ClientCall {
         let question = match &next {
             Move::Init => Question::InitTransactions,
             Move::Begin => Question::BeginTransaction,
+            Move::Add(addition) => Question::AddToTransaction(addition.clone()),
             Move::Send { key, values } => {
                 let to = (topic_name(key.topic), key.partition);
                 Question::Produce(self.records(swarm, now, (&to.0, to.1), values, Acks::All))
@@ -165,7 +181,7 @@ impl Visitor {
             Move::Tell { coordinator, offset } => self.tell_offset(*coordinator, *offset),
             Move::End { is_committed } => Question::EndTransaction { is_committed: *is_committed },
         };
-        Some(self.ask(now, What::Move(next), question))
+        self.ask(now, What::Move(next), question)
     }
 
     fn tell_offset(&self, coordinator: BrokerId, offset: Offset) -> Question {
@@ -194,9 +210,12 @@ impl Visitor {
                 is_stuck = mover.has_lost_patience(now, is_ending);
             }
             (Move::Begin, Ok(_)) => {
+                mover.added.clear();
                 (mover.stage, mover.has_failed, mover.tells_offset) = (Stage::Open(left), false, tells_offset);
             }
             (Move::Begin, Err(_)) => mover.stage = Stage::Away,
+            (Move::Add(addition), Ok(_)) => mover.added.push(addition),
+            (Move::Add(_), Err(_)) => mover.has_failed = true,
             (Move::Send { key, values }, result) => {
                 let is_sent = |reply: &Reply| matches!(reply, Reply::Produce(all) if all.iter().all(Result::is_ok));
                 mover.has_failed |= !result.as_ref().is_ok_and(is_sent);
@@ -227,9 +246,9 @@ impl Visitor {
         }
     }
 
-    /// Its process ended.
+    /// Its process ended. One that was through stays so: nobody wakes it any more.
     pub(super) fn stop_moving(&mut self, history: &mut History) {
-        self.mover.iter_mut().for_each(|mover| mover.give_up(history));
+        self.mover.iter_mut().filter(|mover| !mover.has_closed).for_each(|mover| mover.give_up(history));
     }
 }
 

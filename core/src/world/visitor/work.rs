@@ -16,7 +16,7 @@ use crate::{
     ids::{Offset, PartitionIndex},
     record::Compression,
     time::{Instant, Timestamp},
-    world::{caller, clock::Clock, history::Key, swarm::Swarm},
+    world::{caller, clock::Clock, history::Key, operator, swarm::Swarm},
 };
 
 /// How old records may be that are sent late, in milliseconds.
@@ -33,6 +33,7 @@ impl Visitor {
         }
         let what = match self.rng.below(20) {
             0..=10 => "send",
+            16 if self.index == 0 && swarm.work.contains(&"operate") => "operate",
             11..=16 => "poll",
             17 if swarm.churned > 0 => "churn",
             18 if self.index == 0 => "administer",
@@ -55,6 +56,15 @@ impl Visitor {
             }
             "reassign" => {
                 self.frames = caller::reassignment(swarm, key, &mut self.rng);
+                return Vec::new();
+            }
+            "operate" if self.rng.below(4) == 0 => {
+                let name = ["leader.replication.throttled.replicas", "follower.replication.throttled.replicas"];
+                let edit = (name[self.rng.below(2) as usize], ["*", "*", ""][self.rng.below(3) as usize]);
+                self.alter(now, topic_name(key.topic), edit)
+            }
+            "operate" => {
+                self.frames.extend(operator::frame_of_any(swarm, key, &mut self.rng));
                 return Vec::new();
             }
             _ => self.cancel().unwrap_or_else(|| self.ask_around(now, topic_name(key.topic))),
@@ -212,7 +222,7 @@ impl Visitor {
         }
     }
 
-    fn alter(&mut self, now: Instant, topic: String, (name, value): (&str, u64)) -> ClientCall {
+    fn alter(&mut self, now: Instant, topic: String, (name, value): (&str, impl ToString)) -> ClientCall {
         let edit = ConfigEdit { name: name.to_owned(), operation: ConfigOperation::Set(value.to_string()) };
         let resource = ConfigResource::Topic(topic);
         self.ask(

@@ -11,6 +11,8 @@ const FULL: u64 = 2_000;
 /// What a seed by itself never draws. Their first seeds are tests of `cargo test`; so many others run with `--full`.
 const SCENARIOS: [&str; 6] = ["quorum", "replication", "groups", "migration", "transactions", "compaction"];
 const OF_EACH_SCENARIO: u64 = 200;
+/// Each takes a core a fifth of a second.
+const STORMS_FULL: u64 = 3_000;
 /// Where there is no commit to go by.
 const START: u64 = 1_000;
 
@@ -28,7 +30,7 @@ pub fn of_this_commit(effort: Effort) -> Vec<Command> {
         return vec![build, sweep(PLAIN, &[])];
     }
     let scenarios = SCENARIOS.map(|name| sweep(OF_EACH_SCENARIO, &["--scenario", name]));
-    [build, sweep(FULL, &[])].into_iter().chain(scenarios).collect()
+    [build, sweep(FULL, &[]), sweep(STORMS_FULL, &["--scenario", "storms"])].into_iter().chain(scenarios).collect()
 }
 
 /// Writes down what worlds come to natively, for the tests that run the same ones as wasm.

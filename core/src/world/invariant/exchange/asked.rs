@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use bytes::Bytes;
-use kafka_wire::{FetchResponse, ProduceResponse};
+use kafka_wire::{FetchResponse, ProduceResponse, produce_response::PartitionProduceResponse};
 use kafka_wire_core::KafkaDecode;
 
 use crate::{
@@ -46,6 +46,15 @@ pub(in crate::world::invariant) struct Kept {
     pub is_duplicate: bool,
     /// Readers saw it when the answer was decided, or before.
     pub is_reached: bool,
+}
+
+/// What replicas change of how a request is answered.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Replicas {
+    /// What its leader alone has is no matter of the high watermark then.
+    pub are_several: bool,
+    /// A follower that is held back waits its time out then, as in Kafka.
+    pub may_be_throttled: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -147,10 +156,10 @@ impl Asked {
         reached.for_each(|kept| kept.is_reached = true);
     }
 
-    /// `is_replicated`: what its leader alone has is no matter of the high watermark.
-    pub fn check_answer(&self, frame: &Bytes, is_replicated: bool) -> Checked {
+    pub fn check_answer(&self, frame: &Bytes, replicas: Replicas) -> Checked {
         match self.wish {
-            Wish::Produce { acks: 1, .. } if is_replicated => Ok(()),
+            Wish::Produce { acks: 1, .. } if replicas.are_several => Ok(()),
+            Wish::Fetch { .. } if self.has_waited && self.is_of_broker && replicas.may_be_throttled => Ok(()),
             Wish::Produce { .. } if !self.kept.is_empty() => self.check_produced(frame),
             Wish::Fetch { patience, bytes_min } if bytes_min > 0 => self.check_fetched(frame, patience, bytes_min),
             _ => Ok(()),
@@ -168,8 +177,12 @@ impl Asked {
                 // Names are told instead of ids up to version 12.
                 self.version < 13 || topic.topic_id.to_bytes() == kept.id.topic.0
             });
-            let mut rows = rows.flat_map(|topic| &topic.partition_responses);
-            let Some(row) = rows.find(|row| row.index == kept.id.partition) else { continue };
+            let rows = rows.flat_map(|topic| &topic.partition_responses).filter(|row| row.index == kept.id.partition);
+            // Of several topics by name it is not known here which one is meant.
+            let fit = |row: &&PartitionProduceResponse| {
+                (row.base_offset == kept.base && kept.is_reached, row.error_code != 0)
+            };
+            let Some(row) = rows.max_by_key(fit) else { continue };
             let code = if kept.is_duplicate { "T1" } else { "P2" };
             match ErrorCode::from_code(row.error_code) {
                 None if row.base_offset != kept.base => {

@@ -23,10 +23,8 @@ pub(super) struct Seen {
     pub synced_end: Offset,
     pub image_end: Offset,
     pub durable: ElectionState,
-    /// It stops since: what its last turns make durable nobody sees.
-    pub stops: bool,
-    /// The life before stopped: it may know of more that is committed than anybody saw.
-    pub has_stopped: bool,
+    /// As its log has them, committed or not: a bit for each server.
+    pub voters: u32,
 }
 
 impl Seen {
@@ -47,9 +45,14 @@ impl Seen {
             synced_end: log.committed_end(),
             image_end: cluster.image_end(),
             durable: owner.durable(),
-            stops: false,
-            has_stopped: false,
+            voters: quorum.into_iter().flat_map(|quorum| quorum.voters().ids()).map(|id| 1 << (id.0 - 1)).sum(),
         }
+    }
+
+    /// Whether more than half of its voters are such servers.
+    pub fn is_majority(&self, is_such: impl Fn(u32) -> bool) -> bool {
+        let such = (0..u32::BITS).filter(|index| self.voters >> index & 1 == 1 && is_such(*index));
+        such.count() as u32 > self.voters.count_ones() / 2
     }
 
     /// Q5: epochs only rise, in memory and on disk, over restarts too. Q1: nobody votes twice in an epoch.
@@ -64,6 +67,9 @@ impl Seen {
         let is_same = self.life == before.life && self.is_member && before.is_member;
         if is_same && self.epoch < before.epoch || self.epoch < now.epoch {
             return Err(("Q5", format!("from epoch {} to {}, and {now:?} is durable", before.epoch, self.epoch)));
+        }
+        if is_same && self.is_leader && before.is_leader && (self.voters ^ before.voters).count_ones() > 1 {
+            return Err(("Q11", format!("voters {:b} follow {:b}", self.voters, before.voters)));
         }
         // Q4: what was durable is there after any restart, unless the leader's snapshot was about to take its place.
         let is_replaced = self.start == self.end && self.start > before.start.max(before.high_watermark);

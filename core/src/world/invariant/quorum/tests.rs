@@ -1,4 +1,4 @@
-//! A member that is not what it was must be seen (Q1, Q4, Q5, Q12, L1).
+//! A member that is not what it was must be seen (Q1, Q4, Q5, Q11, Q12, L1).
 
 use super::*;
 use crate::quorum::{ElectionState, ReplicaKey};
@@ -17,8 +17,7 @@ fn seen(epoch: LeaderEpoch) -> Seen {
         synced_end: 20,
         image_end: 10,
         durable: ElectionState { epoch, ..ElectionState::default() },
-        stops: false,
-        has_stopped: false,
+        voters: 0b111,
     }
 }
 
@@ -43,6 +42,9 @@ fn a_member_goes_on_from_what_it_was() {
         (Seen { life: 2, end: 19, ..before }, Some("Q4")),
         (Seen { life: 2, end: 20, ..before }, None),
     ];
+    let leader = Seen { is_leader: true, ..before };
+    let changed = |voters| code(Seen { voters, ..leader }.check_after(&leader));
+    assert_eq!([0b1111, 0b011, 0b1011].map(changed), [None, None, Some("Q11")]);
     for (found, expected) in cases {
         assert_eq!(code(found.check_after(&before)), expected, "{found:?}");
     }

@@ -53,7 +53,8 @@ export const codesEn = {
   'invariant.P3': 'Buffers, parked requests, fetch sessions and decompression stay within a bound that is set.',
   'invariant.P4': 'No bytes make anything panic.',
   'invariant.P5': 'The same inputs give the same trace digest, natively twice and in wasm.',
-  'invariant.L2': 'Every partition with an eligible replica has a leader.',
+  'invariant.L2':
+    'Every partition has a leader: an eligible replica, or where none is left, the one that an operator has elected uncleanly.',
   'invariant.L1':
     'There is one controller, and epochs stop rising within twenty election time-outs of the last restart.',
   'invariant.Q8':
@@ -62,7 +63,7 @@ export const codesEn = {
   'invariant.L3': 'Every produce is answered, and acks=all succeeds where enough replicas are in sync.',
   'invariant.L7': 'Groups settle, and every partition is read to its end.',
   'invariant.L8': 'The LSO reaches the HW.',
-  'invariant.L4': 'Every replica reaches the leader’s end and joins the ISR.',
+  'invariant.L4': 'Every replica reaches the leader’s end, HW and log start, and joins the ISR.',
   'invariant.L6': 'A reassignment or change of voters is complete or absent everywhere.',
   'invariant.L9': 'Every proposed ISR change is accepted or resolved.',
   'invariant.L5': 'Every broker registers, is unfenced, and has the same metadata.',
@@ -76,8 +77,9 @@ export const codesEn = {
   'invariant.Q7': 'The HW is told only once a record of the leader’s own epoch is committed.',
   'invariant.Q9': 'Images at the same offset are equal everywhere, whether replayed or loaded from a snapshot.',
   'invariant.Q10': 'Brokers never apply metadata that is not committed.',
+  'invariant.Q11': 'Voters change one at a time, each change committed before the next.',
   'invariant.Q12': 'Asking for a pre-vote never raises the epoch.',
-  'invariant.L11': 'Compaction and retention reach their bounds.',
+  'invariant.L11': 'Compaction and retention reach their bounds, and no file is left of what is gone.',
   'invariant.L13': 'Throughput is back within 5 s after an overload ends.',
   'fault.N1': 'A message is lost.',
   'fault.N2': 'A message comes twice, the second perhaps after its connection or its sender’s incarnation ended.',
@@ -111,4 +113,5 @@ export const codesEn = {
   'fault.I6': 'The origin’s data is evicted or cleared while it is in use.',
   'fault.I7': 'Another tab upgrades or deletes the database, or blocks it.',
   'fault.I8': 'A private window or foreign frame: no storage, or little and only in memory.',
+  'fault.O3': 'Voters of the quorum are added and removed.',
 } as const;
