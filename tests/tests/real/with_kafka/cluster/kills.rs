@@ -38,7 +38,7 @@ fn duration() -> Duration {
 /// The producer as a process, and what it says of each record.
 struct Producer {
     child: Child,
-    heard: JoinHandle<BTreeMap<String, Place>>,
+    heard: JoinHandle<Vec<String>>,
 }
 
 impl Producer {
@@ -55,29 +55,40 @@ impl Producer {
         // It has read its configs when it says so.
         let first = lines.next().expect("a line").unwrap();
         assert!(first.contains("startup_complete"), "{first}");
-        let heard =
-            std::thread::spawn(move || lines.map_while(Result::ok).filter_map(|line| acknowledged(&line)).collect());
+        let heard = std::thread::spawn(move || lines.map_while(Result::ok).collect());
         Self { child, heard }
     }
 
-    /// Gives what was acknowledged, once everything that it has sent is answered.
-    fn stop(mut self) -> BTreeMap<String, Place> {
+    /// Gives all that it has said, once everything that it has sent is answered.
+    fn stop(mut self) -> Vec<String> {
         kill_process(Pid::from_child(&self.child), Signal::TERM).expect("it runs");
         self.child.wait().unwrap();
         self.heard.join().unwrap()
     }
 }
 
-/// The value and its place, of a line that says that a record is kept.
-fn acknowledged(line: &str) -> Option<(String, Place)> {
-    let said: serde_json::Value = serde_json::from_str(line).unwrap_or_else(|why| panic!("{why}: {line}"));
-    match said["name"].as_str() {
-        Some("producer_send_success") => {
-            let place = (said["partition"].as_i64()? as i32, said["offset"].as_i64()?);
-            Some((said["value"].as_str()?.to_owned(), place))
+/// The values, which count from 0, with their places; or a line that says that one was given up.
+///
+/// The tool's shutdown hook closes the producer and does not wait for the thread that sends. So the very last value can be
+/// turned away by the producer itself, before any broker has heard of it.
+fn acknowledged(lines: &[String]) -> Result<BTreeMap<u64, Place>, &str> {
+    const CLOSED: [&str; 2] =
+        ["Producer closed while send in progress", "Cannot perform operation after producer has been closed"];
+    let (mut kept, mut failed) = (BTreeMap::new(), Vec::new());
+    for line in lines {
+        let said: serde_json::Value = serde_json::from_str(line).unwrap_or_else(|why| panic!("{why}: {line}"));
+        let value = || said["value"].as_str().and_then(|value| value.parse::<u64>().ok()).expect("a value");
+        let number = |name: &str| said[name].as_i64().expect("a place");
+        match said["name"].as_str() {
+            Some("producer_send_success") => _ = kept.insert(value(), (number("partition") as i32, number("offset"))),
+            Some("producer_send_error") => failed.push((value(), CLOSED.iter().any(|it| said["message"] == *it), line)),
+            _ => {}
         }
-        Some("producer_send_error") => panic!("given up: {line}"),
-        _ => None,
+    }
+    let next = kept.last_key_value().map_or(0, |(last, _)| last + 1);
+    match failed.into_iter().find(|(value, is_closed, _)| !(*is_closed && *value == next)) {
+        Some((.., line)) => Err(line),
+        None => Ok(kept),
     }
 }
 
@@ -120,7 +131,7 @@ pub fn kill_and_start(host: &mut Program, victim: u64, down: Duration) {
 }
 
 /// All values with their places.
-fn read(addresses: &[SocketAddr]) -> Vec<(String, Place)> {
+fn read(addresses: &[SocketAddr]) -> Vec<(u64, Place)> {
     let leaders = partitions(addresses[0], TOPIC).unwrap();
     let mut read = Vec::new();
     for (&partition, (leader, _)) in &leaders {
@@ -134,7 +145,7 @@ fn read(addresses: &[SocketAddr]) -> Vec<(String, Place)> {
             let before = offset;
             while let Some(records) = batches.next_batch() {
                 for (at, value) in records {
-                    read.push((String::from_utf8(value.to_vec()).unwrap(), (partition, at)));
+                    read.push((str::from_utf8(&value).unwrap().parse().unwrap(), (partition, at)));
                     offset = at + 1;
                 }
             }
@@ -169,17 +180,30 @@ fn what_was_acknowledged_outlives_every_kill() {
         wait_until_whole(&addresses, TOPIC);
         kills += 1;
     }
-    let acknowledged = producer.stop();
+    let acknowledged = acknowledged(&producer.stop()).unwrap_or_else(|line| panic!("given up: {line}"));
     let read = read(&addresses);
     println!("{kills} kills, {} records acknowledged, {} read", acknowledged.len(), read.len());
     assert!(acknowledged.len() > 100, "nothing was tried");
+    assert!(acknowledged.keys().copied().eq(0..acknowledged.len() as u64), "one was never answered");
 
-    let mut places: BTreeMap<&str, Vec<Place>> = BTreeMap::new();
-    read.iter().for_each(|(value, place)| places.entry(value).or_default().push(*place));
+    let mut places: BTreeMap<u64, Vec<Place>> = BTreeMap::new();
+    read.iter().for_each(|(value, place)| places.entry(*value).or_default().push(*place));
     let twice: Vec<_> = places.iter().filter(|(_, places)| places.len() > 1).collect();
     assert!(twice.is_empty(), "there more than once: {twice:?}");
-    let lost: Vec<_> =
-        acknowledged.iter().filter(|(value, place)| places.get(&***value) != Some(&vec![**place])).collect();
+    let lost: Vec<_> = acknowledged.iter().filter(|(value, place)| places.get(value) != Some(&vec![**place])).collect();
     assert!(lost.is_empty(), "{} acknowledged and not where they were: {lost:?}", lost.len());
+    assert_eq!(read.len(), acknowledged.len(), "more is there than was sent");
     host.stop();
+}
+
+#[test]
+fn only_the_last_value_may_be_turned_away_and_only_for_the_close() {
+    let kept = |value| format!(r#"{{"name":"producer_send_success","value":"{value}","partition":0,"offset":7}}"#);
+    let failed = |value, why| format!(r#"{{"name":"producer_send_error","value":"{value}","message":"{why}"}}"#);
+    let closed = "Producer closed while send in progress";
+    // What is under way is answered after the close.
+    assert_eq!(acknowledged(&[failed(1, closed), kept(0)]), Ok([(0, (0, 7))].into()));
+    for given_up in [failed(0, closed), failed(3, closed), failed(2, "Expiring 1 record(s)")] {
+        assert_eq!(acknowledged(&[given_up.clone(), kept(1)]), Err(given_up.as_str()));
+    }
 }
