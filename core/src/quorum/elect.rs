@@ -24,6 +24,15 @@ impl Quorum {
         }
     }
 
+    /// At a start, the only voter has nobody to wait for (`KafkaRaftClient.initialize`).
+    ///
+    /// Not after a commit that failed: the time-out is what keeps it from trying a full disk without a pause.
+    pub fn stand_if_alone(&mut self, scene: &mut Scene<'_>) {
+        if self.is_voter() && self.voters.majority() == 1 && !matches!(self.role, Role::Candidate(_)) {
+            self.enter_candidate(scene, self.state.epoch + 1, 0);
+        }
+    }
+
     /// An epoch or a leader that somebody speaks of. True if it is news.
     pub(super) fn learn(&mut self, scene: &mut Scene<'_>, standing: Standing) -> bool {
         let Standing { epoch, leader } = standing;

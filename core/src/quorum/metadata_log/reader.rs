@@ -211,6 +211,7 @@ impl MetadataLog {
         if matches!(self.state, State::Loading(_)) {
             self.reader = LogReader::default();
             self.enter_member(turn, dir);
+            self.step(turn, dir, |quorum, scene| quorum.stand_if_alone(scene));
         }
     }
 

@@ -14,7 +14,12 @@ use crate::{
         },
     },
     quorum::*,
+    record::internal::{
+        ControlRecord,
+        control::{SnapshotFooterRecord, SnapshotHeaderRecord},
+    },
     time::Timestamp,
+    trace::Event,
 };
 
 const TOPIC: TopicPartition = TopicPartition { topic: TopicId([9; 16]), partition: 4 };
@@ -68,16 +73,72 @@ fn commit_all(world: &mut World, dir: &mut LogDir) {
     }
 }
 
+/// The first of so many voters, as it starts on the world's disk.
+fn member(world: &mut World, voters: usize) -> (MetadataLog, LogDir) {
+    let mut opened = open(world, &identity(Some("c"), 1)).unwrap();
+    let found = FoundLog::new(opened.logs.remove(0), opened.member.take().unwrap()).unwrap();
+    let voters = (key(0), Voters::new((0..voters).map(key)));
+    (MetadataLog::open(&mut world.turn(), &mut opened.dir, found, voters, QuorumOptions::default()), opened.dir)
+}
+
+/// Until nothing is left to write or read. No time passes.
+fn serve(world: &mut World, log: &mut MetadataLog, dir: &mut LogDir) {
+    dir.issue(&mut world.turn());
+    while let Some(input) = world.perform() {
+        let turn = &mut world.turn();
+        match input {
+            Input::Committed { io } => dir.on_committed(turn, io).iter().for_each(|it| log.on_outcome(turn, dir, it)),
+            Input::Loaded { io, bytes } => {
+                dir.on_loaded(turn, io, &bytes);
+                log.on_loaded(turn, dir, io, Some(&bytes));
+            }
+            other => panic!("{other:?}"),
+        }
+        dir.issue(turn);
+    }
+}
+
+#[test]
+fn the_only_voter_waits_for_nobody() {
+    for (voters, epochs) in [(1, [Some(1), Some(2)]), (2, [None, None])] {
+        let mut world = World::new(1);
+        for epoch in epochs {
+            let (log, dir) = &mut member(&mut world, voters);
+            serve(&mut world, log, dir);
+            assert_eq!((log.leads(), log.standing().epoch), (epoch, epoch.unwrap_or(0)));
+        }
+    }
+}
+
+/// L11.
+#[test]
+fn a_snapshot_that_is_getting_its_name_gives_way_to_no_other() {
+    let mut world = World::new(1);
+    let (log, dir) = &mut member(&mut world, 3);
+    let mut bytes = Vec::new();
+    let (header, footer) = (SnapshotHeaderRecord::default(), SnapshotFooterRecord::default());
+    for (offset, record) in (0..).zip([ControlRecord::SnapshotHeader(header), ControlRecord::SnapshotFooter(footer)]) {
+        let mut batch = ControlRecord::batch(&[record], Timestamp(5));
+        batch.place(offset, 1);
+        bytes.extend(batch.to_bytes());
+    }
+    for offset in [10, 20] {
+        let (snapshot, size) = (LogPosition { epoch: 1, offset }, bytes.len() as u64);
+        let piece = SnapshotPiece { snapshot, size, position: 0, bytes: bytes.clone().into() };
+        log.store_snapshot(&mut world.turn(), dir, piece);
+    }
+    serve(&mut world, log, dir);
+    let refused = world.trace.since(0).map(|it| it.event).filter(|it| matches!(it, Event::SnapshotRefused { .. }));
+    assert_eq!(refused.collect::<Vec<_>>(), [Event::SnapshotRefused { epoch: 1, offset: 20 }]);
+    // It follows nobody, so that it has no use for the first one either.
+    assert_eq!(world.disk.names().iter().find(|name| name.contains("0000000001.checkpoint")), None);
+}
+
 /// Q5.
 #[test]
 fn nobody_hears_of_an_epoch_whose_commit_fails() {
     let mut world = World::new(1);
-    let mut opened = open(&mut world, &identity(Some("c"), 1)).unwrap();
-    let found = FoundLog::new(opened.logs.remove(0), opened.member.take().unwrap()).unwrap();
-    let (dir, voters) = (&mut opened.dir, Voters::new([key(0)]));
-    let mut log = MetadataLog::open(&mut world.turn(), dir, found, (key(0), voters), QuorumOptions::default());
-    world.pass(10_000);
-    log.on_tick(&mut world.turn(), dir);
+    let (log, dir) = &mut member(&mut world, 1);
     assert_eq!((log.standing().epoch, log.durable().epoch), (1, 0));
     log.take_told();
     let from = LogPosition { epoch: 0, offset: 0 };
