@@ -82,8 +82,8 @@ pub struct Log {
     pub(super) pending: VecDeque<Pending>,
     /// A compacted file is taking some segments' place.
     pub(super) swap: Option<Swap>,
-    /// How often that happened.
-    pub(super) swaps: u32,
+    /// How often it became another log than a longer one: by that, or by losing its end. What is being loaded may be of the one before.
+    pub(super) rewrites: u32,
     /// `partition.metadata` is on storage. Until it is every append brings it along.
     pub(super) has_metadata: bool,
 }
@@ -153,7 +153,7 @@ impl Log {
             hot: Hot::default(),
             pending: VecDeque::new(),
             swap: None,
-            swaps: 0,
+            rewrites: 0,
             has_metadata: parts.has_metadata,
         }
     }

@@ -73,6 +73,7 @@ impl Log {
         }
         self.keep_start(dir);
         if self.log_end != from {
+            self.rewrites += 1;
             let (topic, partition) = (self.id.topic, self.id.partition);
             turn.note(Event::LogTruncated { topic, partition, from, to: self.log_end });
         }

@@ -32,14 +32,14 @@ pub struct ColdRange {
     pub below: Offset,
     pub bytes_max: u32,
     pub at_least_one: bool,
-    /// How often compaction had put another file in some segments' place.
-    pub swaps: u32,
+    /// How often the log had been compacted or cut.
+    pub rewrites: u32,
 }
 
 impl ColdRange {
     /// Whether both are for the same batches, however many bytes of them.
     pub fn is_of_the_same(&self, other: &Self) -> bool {
-        (&self.file, self.swaps, self.from, self.below) == (&other.file, other.swaps, other.from, other.below)
+        (&self.file, self.rewrites, self.from, self.below) == (&other.file, other.rewrites, other.from, other.below)
     }
 
     /// The range cut to `bytes`, as far as that leaves the first batch whole where one is due.
@@ -134,8 +134,19 @@ impl Log {
             below,
             bytes_max,
             at_least_one,
-            swaps: self.swaps,
+            rewrites: self.rewrites,
         }
+    }
+
+    /// The log is no longer the one that the range was of, nor is what it knows of aborted transactions: retention or compaction
+    /// took the segment, or a cut may have taken a marker behind it.
+    pub fn has_let_go_of(&self, range: &ColdRange) -> bool {
+        self.rewrites != range.rewrites || range.from < self.log_start || range.below > self.log_end
+    }
+
+    /// What was loaded of it may be of another file than the range was of.
+    pub fn is_stale(&self, range: &ColdRange) -> bool {
+        self.is_swapping() || self.rewrites != range.rewrites
     }
 
     /// What a loaded range holds of what was asked of `read`.

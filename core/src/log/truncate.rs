@@ -235,6 +235,7 @@ impl Log {
     fn end_at(&mut self, turn: &mut Turn<'_>, dir: &mut LogDir, to: Offset) {
         let from = std::mem::replace(&mut self.log_end, to);
         self.committed_end = to;
+        self.rewrites += 1;
         self.unsure_snapshot.take_if(|offset| *offset > to);
         dir.free_hot(self.hot.truncate(to));
         if to < from {

@@ -59,33 +59,36 @@ impl ColdFetch {
     fn take(&mut self, topics: &Topics, io: IoId, loaded: Option<&Bytes>) -> bool {
         if let Some(at) = self.loads.iter().position(|(load, ..)| *load == io) {
             let (_, index, range) = self.loads.swap_remove(at);
-            let records = match loaded {
-                Some(bytes) => Log::cut(&range, bytes.clone()),
-                None => Err(ErrorCode::KafkaStorageError),
-            };
             let asked = self.fetching.partitions.get(index as usize);
             let id = asked.and_then(|(key, _)| topics.located(key).ok());
             let log = id.and_then(|id| topics.partitions.get(id)).map(Partition::log);
-            let is_nothing = records.as_ref().map_or(true, Frame::is_empty);
-            self.is_stale |= log.is_some_and(|log| log.has_let_go_of(&range) || (is_nothing && log.is_stale(&range)));
-            if range.at_least_one && records.as_ref().is_ok_and(Frame::is_empty) {
-                self.fetching.loaded_in_vain.retain(|loaded| loaded.file != range.file);
-                self.fetching.loaded_in_vain.push(range.clone());
-                self.is_stale = true;
-            }
-            if let Some(told) = self.found.partitions.get_mut(index as usize) {
-                match records {
-                    Ok(records) => {
-                        if let (Some(aborted), Some(log)) = (&mut told.aborted, log) {
-                            *aborted = log.aborted_in(range.from, &records);
-                        }
-                        told.records = records;
-                    }
-                    Err(error) => told.error = Some(error),
-                }
+            // T2: only the log that the records are of knows which of them were aborted.
+            match log.filter(|log| !log.has_let_go_of(&range)) {
+                Some(log) => self.take_records(log, index, range, loaded),
+                None => self.is_stale = true,
             }
         }
         self.loads.is_empty()
+    }
+
+    fn take_records(&mut self, log: &Log, index: u32, range: ColdRange, loaded: Option<&Bytes>) {
+        let records = loaded.map_or(Err(ErrorCode::KafkaStorageError), |bytes| Log::cut(&range, bytes.clone()));
+        self.is_stale |= records.as_ref().map_or(true, Frame::is_empty) && log.is_stale(&range);
+        if range.at_least_one && records.as_ref().is_ok_and(Frame::is_empty) {
+            self.fetching.loaded_in_vain.retain(|loaded| loaded.file != range.file);
+            self.fetching.loaded_in_vain.push(range.clone());
+            self.is_stale = true;
+        }
+        let Some(told) = self.found.partitions.get_mut(index as usize) else { return };
+        match records {
+            Ok(records) => {
+                if let Some(aborted) = &mut told.aborted {
+                    *aborted = log.aborted_in(range.from, &records);
+                }
+                told.records = records;
+            }
+            Err(error) => told.error = Some(error),
+        }
     }
 
     /// Nothing more is waited for: what is missing is told as an error.

@@ -13,7 +13,7 @@ use std::sync::Arc;
 
 use crate::{
     effect::{FileName, WriteOp},
-    log::{Log, Mark, dir::LogDir, read::ColdRange, segment::Segment},
+    log::{Log, Mark, dir::LogDir, segment::Segment},
     trace::Event,
     turn::Turn,
 };
@@ -57,7 +57,7 @@ impl Log {
     /// A step of it is durable.
     pub(crate) fn on_compacted(&mut self, turn: &mut Turn<'_>, dir: &mut LogDir) {
         let Some(Swap::Naming { replaced, segment, .. }) = self.swap.take() else { return };
-        self.swaps += 1;
+        self.rewrites += 1;
         let (topic, partition, segments) = (self.id.topic, self.id.partition, replaced.len() as u32);
         let (before, after) = (replaced.iter().map(|segment| segment.size()).sum(), segment.size());
         turn.note(Event::SegmentsCompacted {
@@ -111,16 +111,6 @@ impl Log {
         dir.barrier();
         dir.enqueue(names, Some(Mark::Compacted(self.id)), true);
         self.swap = Some(Swap::Indexing { segments, is_queued: true });
-    }
-
-    /// Retention or compaction took the segment that the range was of, and with it what is known of aborted transactions.
-    pub fn has_let_go_of(&self, range: &ColdRange) -> bool {
-        self.swaps != range.swaps || range.from < self.log_start_offset()
-    }
-
-    /// What was loaded of it may be of another file than the range was of.
-    pub fn is_stale(&self, range: &ColdRange) -> bool {
-        self.is_swapping() || self.swaps != range.swaps
     }
 }
 

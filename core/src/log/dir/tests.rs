@@ -210,7 +210,7 @@ fn a_failed_load_is_no_failure_of_the_dir_unless_storage_is_gone() {
         below: 1,
         bytes_max,
         at_least_one,
-        swaps: 0,
+        rewrites: 0,
     };
     for (why, state) in [
         (StorageErrorKind::Missing, DirState::Online),

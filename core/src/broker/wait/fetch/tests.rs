@@ -6,6 +6,7 @@ use kafka_wire::{
 use super::*;
 use crate::{
     broker::tests::{Asked, TestBroker, batch},
+    effect::Outcome,
     wire::Api,
 };
 
@@ -60,6 +61,36 @@ fn nothing_is_given_of_what_was_let_go_while_it_was_loaded() {
     assert_eq!(told(&first), (ErrorCode::OffsetOutOfRange.code(), false, 0));
     let [second] = broker.load().try_into().unwrap();
     assert_eq!(told(&second), (0, true, 0));
+}
+
+/// T2: a marker may have been in what is gone, and then its transaction is open again.
+#[test]
+fn what_was_loaded_while_the_log_lost_its_end_is_read_anew() {
+    let mut broker = TestBroker::cold();
+    let topic = broker.with_topic("one", 1, &[]);
+    broker.append(topic, 0, &[1, 2]);
+    broker.append_uncommitted(topic, 0, &[3]);
+    assert!(fetch(&mut broker, 0).is_parked());
+    broker.fail_commit(Outcome::Definite);
+    assert!(broker.load().is_empty());
+    let [answer] = broker.load().try_into().unwrap();
+    assert_eq!(answer.answer::<FetchResponse>().responses[0].partitions[0].last_stable_offset, 2);
+    assert_eq!(told(&answer), (0, true, 0));
+}
+
+/// T2: nobody knows any more what was aborted there.
+#[test]
+fn nothing_is_given_of_a_log_that_went_while_it_was_loaded() {
+    let mut broker = TestBroker::cold();
+    let topic = broker.with_topic("one", 1, &[]);
+    broker.append(topic, 0, &[1, 2]);
+    assert!(fetch(&mut broker, 0).is_parked());
+    broker.turn(|topics, turn| {
+        let changes = topics.catalog.delete_topic(topic).unwrap();
+        topics.carry_out(turn, changes);
+    });
+    let [answer] = broker.load().try_into().unwrap();
+    assert_eq!(told(&answer), (ErrorCode::UnknownTopicOrPartition.code(), false, 0));
 }
 
 /// Whether the one Fetch that waits is known to be short without gathering, and its answer if it gets one.
