@@ -72,6 +72,8 @@ pub struct Visitor {
     member: Option<Consumer>,
     /// Around a consumer of the script's.
     reader: Option<Reader>,
+    /// Its next member takes the last one's place (KIP-345).
+    is_static: bool,
     /// Its member is given nothing but what is committed.
     reads_committed: bool,
     /// Its member may read from replicas that do not lead (B25).
@@ -162,7 +164,8 @@ impl Visitor {
             cursors: SortedMap::new(),
             unread: SortedMap::new(),
             has_begun_reading: false,
-            member: member::of(swarm, index, 0),
+            member: member::of(swarm, index, 0, index < swarm.statics),
+            is_static: index < swarm.statics,
             reader: None,
             reads_committed: swarm.movers > 0,
             reads_nearby: swarm.racks > 0,
@@ -174,7 +177,10 @@ impl Visitor {
     /// Its process ends and another begins, which knows nothing of what the first had under way.
     pub(super) fn restart(&mut self, swarm: &Swarm, now: Instant, history: &mut History) {
         self.life += 1;
-        self.member = member::of(swarm, self.index, self.life);
+        // A leader that comes back takes the topics as it finds them for those that it had assigned, in Kafka too (KIP-814): one
+        // that was made in between would not be read until the next rebalance.
+        self.is_static &= !self.member.as_ref().is_some_and(Consumer::lacks_led_topics);
+        self.member = member::of(swarm, self.index, self.life, self.is_static);
         self.reader = None;
         self.stop_moving(history);
         let seed = self.rng.next_u64();

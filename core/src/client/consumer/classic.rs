@@ -62,7 +62,11 @@ enum Phase {
     Preparing,
     Joining,
     /// It asks for the partitions of all topics that these read.
-    Assigning(Vec<Subscriber>),
+    Assigning {
+        members: Vec<Subscriber>,
+        /// It led before its process began anew (KIP-814): what it assigned then stands, and it only watches the topics again.
+        is_assigned: bool,
+    },
     /// `None`: it was asked what it is to read.
     Syncing(Option<Syncing>),
     Stable,
@@ -104,7 +108,7 @@ impl Consumer {
                 let question = self.joining(coordinator);
                 self.ask(now, questions, Errand::Join, question);
             }
-            Phase::Assigning(members) => {
+            Phase::Assigning { members, .. } => {
                 let topics: SortedSet<&Arc<str>> = members.iter().flat_map(|member| &member.topics).collect();
                 let topics = topics.iter().map(|topic| topic.to_string()).collect();
                 let question = Question::Metadata { topics: Some(topics), create: false };
@@ -155,7 +159,7 @@ impl Consumer {
     }
 
     /// Whether there are topics that its group wants to read and that there were not when it was told last.
-    pub(super) fn lacks_led_topics(&self) -> bool {
+    pub(crate) fn lacks_led_topics(&self) -> bool {
         self.classic.led.iter().any(|(_, count)| *count == 0)
     }
 
@@ -196,9 +200,9 @@ impl Consumer {
         let members = joined.members.into_iter();
         let members = members.filter_map(|member| Subscriber::read(member.id, member.instance, &member.metadata));
         let members: Vec<Subscriber> = members.collect();
-        self.classic.phase = match members.is_empty() || joined.is_assigned {
+        self.classic.phase = match members.is_empty() {
             true => Phase::Syncing(Some(Syncing { protocol: assignor.name(), assignments: Vec::new() })),
-            false => Phase::Assigning(members),
+            false => Phase::Assigning { members, is_assigned: joined.is_assigned },
         };
     }
 
@@ -206,7 +210,8 @@ impl Consumer {
     pub(super) fn on_group_topics(&mut self, now: Instant, told: ClusterMetadata) -> bool {
         let names: SortedSet<Arc<str>> = told.topics.iter().map(|topic| topic.name.as_str().into()).collect();
         self.topics.on_told(now, told);
-        let (Phase::Assigning(members), Some(assignor)) = (&self.classic.phase, self.classic.assignor) else {
+        let (Phase::Assigning { members, is_assigned }, Some(assignor)) = (&self.classic.phase, self.classic.assignor)
+        else {
             return true;
         };
         let topics = members.iter().flat_map(|member| &member.topics);
@@ -215,7 +220,7 @@ impl Consumer {
         }
         let topics = topics.map(|topic| (Arc::clone(topic), self.topics.partitions(topic)));
         let topics: assignor::Topics = topics.collect();
-        let assigned = assignor.assign(&topics, members);
+        let assigned = if *is_assigned { Vec::new() } else { assignor.assign(&topics, members) };
         let assignments = members.iter().zip(&assigned);
         let assignments = assignments.map(|(member, given)| (member.id.clone(), write_assignment(given))).collect();
         self.classic.phase = Phase::Syncing(Some(Syncing { protocol: assignor.name(), assignments }));

@@ -41,12 +41,12 @@ fn protocol(Swarm { seed, migrants, .. }: &Swarm, index: u32, life: u32) -> (Gro
 }
 
 /// The first `members` visitors are; each process of one is another member.
-pub(super) fn of(swarm: &Swarm, index: u32, life: u32) -> Option<Consumer> {
+pub(super) fn of(swarm: &Swarm, index: u32, life: u32, is_static: bool) -> Option<Consumer> {
     (index < swarm.members && swarm.topics > 0).then(|| {
         let (protocol, assignors) = protocol(swarm, index, life);
         let config = ConsumerConfig {
             group: GROUP.to_owned(),
-            instance: if index < swarm.statics { name_of(index) } else { String::new() },
+            instance: if is_static { name_of(index) } else { String::new() },
             protocol,
             assignors,
             heartbeat_interval: Duration::from_secs(1),

@@ -172,6 +172,26 @@ fn who_leads_hears_of_new_partitions() {
 }
 
 #[test]
+fn who_comes_back_to_lead_assigns_nothing_and_still_hears_of_new_partitions() {
+    let mut stage = Stage::new(&[("group.id", "g"), ("group.protocol", "classic"), ("group.instance.id", "i")]);
+    (stage.assigned, stage.is_assigned) = (vec![0, 1], true);
+    stage.consumer.subscribe(stage.now.monotonic, Subscription::Topics(vec!["t".into()])).unwrap();
+    assert_eq!(stage.poll(), Ok(Polled::Records(Vec::new())));
+    assert_eq!(stage.poll(), Ok(Polled::Assigned(vec![of(0), of(1)])));
+    let assigned = stage.asked.iter().filter_map(|(_, question)| match question {
+        Question::SyncGroup { syncing, .. } => Some(syncing.assignments.len()),
+        _ => None,
+    });
+    assert_eq!(assigned.collect::<Vec<_>>(), [0]);
+    stage.logs.insert(2, Vec::new());
+    stage.wait(Duration::from_secs(299));
+    assert_eq!(stage.poll(), Ok(Polled::Records(Vec::new())));
+    stage.wait(SECOND);
+    assert_eq!(stage.poll(), Ok(Polled::Records(Vec::new())));
+    assert_eq!(stage.poll(), Ok(Polled::Revoked(vec![of(0), of(1)])));
+}
+
+#[test]
 fn it_finds_the_topics_of_an_expression_itself() {
     let mut stage = Stage::new(&[("group.id", "g"), ("group.protocol", "classic")]);
     let refused = stage.consumer.subscribe(stage.now.monotonic, Subscription::Pattern("(".to_owned()));

@@ -48,6 +48,8 @@ pub struct Stage {
     pub asked: Vec<(Errand, Question)>,
     /// Others in its classic group, which it leads.
     pub others: Vec<JoinedMember>,
+    /// Its classic group has what it assigned in an earlier life.
+    pub is_assigned: bool,
 }
 
 impl Stage {
@@ -76,6 +78,7 @@ impl Stage {
             refusals: Vec::new(),
             asked: Vec::new(),
             others: Vec::new(),
+            is_assigned: false,
         }
     }
 
@@ -195,7 +198,7 @@ impl Stage {
                     generation,
                     protocol: protocol.to_owned(),
                     members,
-                    is_assigned: false,
+                    is_assigned: self.is_assigned,
                 })
             }
             Question::SyncGroup { .. } => {
