@@ -118,7 +118,10 @@ impl Draft<'_> {
         let (name, feature_level) = (update.name.as_str().into(), update.level);
         self.push(MetadataRecord::FeatureLevel(FeatureLevelRecord { name, feature_level }));
         match (current, update.level) {
-            (0, 1..) if update.name == ELIGIBLE_LEADER_REPLICAS => self.fix_min_in_sync(),
+            (0, 1..) if update.name == ELIGIBLE_LEADER_REPLICAS => {
+                self.fix_min_in_sync();
+                self.remember_last_leaders();
+            }
             (1.., 0) if update.name == ELIGIBLE_LEADER_REPLICAS => self.forget_eligible(),
             _ => {}
         }

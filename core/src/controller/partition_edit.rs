@@ -264,6 +264,23 @@ impl Draft<'_> {
         self.image.feature_level(super::features::ELIGIBLE_LEADER_REPLICAS) > 0
     }
 
+    /// Eligible replicas are kept from now on. Where nobody leads, the one that has stayed in sync led last.
+    ///
+    /// Differs from Kafka, which knows of no last leader there: if that one comes back after a crash, nobody is elected.
+    pub fn remember_last_leaders(&mut self) {
+        for id in self.partitions_where(|(_, one)| one.leader.is_none()) {
+            let Some(&last) = self.image.partition(id).and_then(|partition| partition.in_sync.first()) else {
+                continue;
+            };
+            self.push(MetadataRecord::PartitionChange(PartitionChangeRecord {
+                partition_id: id.partition,
+                topic_id: id.topic,
+                last_known_elr: Some(vec![last]),
+                ..PartitionChangeRecord::default()
+            }));
+        }
+    }
+
     /// Eligible replicas are no longer kept. Where nobody is in sync, one of them is the last one that stays so.
     ///
     /// Differs from Kafka, which leaves eligible replicas so once they are turned off, and may elect one that has fallen behind since.

@@ -305,6 +305,21 @@ fn where_nobody_is_in_sync_then_who_led_last_is() {
     assert_eq!(cluster.state(topic, 0).0, Some(2));
 }
 
+/// L2.
+#[test]
+fn who_led_last_before_that_was_turned_on_leads_again_however_it_comes_back() {
+    let (mut cluster, topic) = with_one_eligible();
+    keep_no_eligible(&mut cluster);
+    cluster.fence(2);
+    let (name, kind) = ("eligible.leader.replicas.version".into(), Some(UpgradeKind::Upgrade));
+    let up = cluster.controller.update_features(&[FeatureUpdate { name, level: 1, kind }], false);
+    assert_eq!(cluster.carry_out(up).1, Ok(()));
+    restart(&mut cluster, 2, -1);
+    assert_eq!(cluster.state(topic, 0), (None, vec![], vec![]));
+    cluster.unfence(2);
+    assert_eq!(cluster.state(topic, 0), (Some(2), vec![2], vec![]));
+}
+
 #[test]
 fn the_same_least_size_once_more_leaves_who_is_eligible() {
     let (mut cluster, topic) = with_one_eligible();
