@@ -229,7 +229,9 @@ impl Invariants {
                 // Clocks drift.
                 let may_expire =
                     self.faults.contains_key("K6") || now.since(Instant(0)) * 2 >= log.producers().expiration();
-                let result = result.and_then(|()| producers::check(server, id, log, may_expire));
+                let excuses =
+                    producers::Excuses { may_expire, has_lost: self.replication.losses.has_lost(|lost| lost == id) };
+                let result = result.and_then(|()| producers::check(server, id, log, excuses));
                 self.expect(now, result);
             }
         }

@@ -19,8 +19,16 @@ struct Replayed {
     open: Option<Offset>,
 }
 
-/// `may_expire`: by some broker's clock, a producer may have been silent for long enough to be forgotten.
-pub(super) fn check(server: &Server, id: TopicPartition, log: &Log, may_expire: bool) -> Checked {
+/// What makes a log and its producers differ with nobody at fault.
+#[derive(Clone, Copy)]
+pub(super) struct Excuses {
+    /// By some broker's clock, a producer may have been silent for long enough to be forgotten.
+    pub may_expire: bool,
+    /// Committed batches were cut off. The cleaner may have dropped, for their sake, the one that is a producer's last again.
+    pub has_lost: bool,
+}
+
+pub(super) fn check(server: &Server, id: TopicPartition, log: &Log, excuses: Excuses) -> Checked {
     let wrong = |code, what: String| Err((code, format!("{id:?} of {}: {what}", server.id)));
     let aborted = || log.segments().flat_map(|segment| segment.aborted().iter());
     let mut producers: SortedMap<ProducerId, Replayed> = SortedMap::new();
@@ -45,8 +53,9 @@ pub(super) fn check(server: &Server, id: TopicPartition, log: &Log, may_expire: 
         let entry = log.producers().get(*producer);
         let last_offset = entry.and_then(|entry| Some(entry.batches.back()?.last_offset));
         let is_open = entry.is_some_and(|entry| entry.transaction_start.is_some());
-        let may_have_expired = entry.is_none() && may_expire;
-        if replayed.last_offset.is_some_and(|last| Some(last) != last_offset) && !may_have_expired
+        let is_excused =
+            entry.is_none() && excuses.may_expire || last_offset > replayed.last_offset && excuses.has_lost;
+        if replayed.last_offset.is_some_and(|last| Some(last) != last_offset) && !is_excused
             || replayed.open.is_some() && !is_open
         {
             return wrong(
