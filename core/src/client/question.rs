@@ -213,6 +213,8 @@ pub struct NewTopic {
     pub partitions: Option<i32>,
     /// `None`: as the cluster is set.
     pub replication_factor: Option<i16>,
+    /// The replicas of each partition, its preferred leader first, in place of both counts. Empty: the controller places them.
+    pub assignments: Vec<Vec<BrokerId>>,
     pub configs: Vec<(String, String)>,
 }
 

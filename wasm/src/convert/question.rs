@@ -28,7 +28,8 @@ struct JsTopic {
 
 pub fn create_topic(topic: JsValue) -> Result<Question, Refusal> {
     let JsTopic { name, partitions, replication_factor, configs } = from_js(topic)?;
-    let topic = NewTopic { name, partitions, replication_factor, configs: configs.unwrap_or_default().0 };
+    let configs = configs.unwrap_or_default().0;
+    let topic = NewTopic { name, partitions, replication_factor, assignments: Vec::new(), configs };
     Ok(Question::CreateTopics { topics: vec![topic], validate_only: false })
 }
 

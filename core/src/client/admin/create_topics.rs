@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use kafka_wire::{
     CreateTopicsRequest, CreateTopicsResponse,
-    create_topics_request::{CreatableTopic, CreatableTopicConfig},
+    create_topics_request::{CreatableReplicaAssignment, CreatableTopic, CreatableTopicConfig},
     create_topics_response::CreatableTopicResult,
 };
 use kafka_wire_core::StrBytes;
@@ -21,7 +21,7 @@ use crate::{
         reply::CreatedTopic,
     },
     effect::Frame,
-    ids::TopicId,
+    ids::{BrokerId, TopicId},
     time,
 };
 
@@ -32,8 +32,10 @@ pub(in crate::client) fn request(
     timeout: Duration,
 ) -> Result<Frame, ClientError> {
     // Older brokers do not know what "as the cluster is set" is (KIP-464).
-    let is_unsaid = topics.iter().any(|topic| topic.partitions.is_none() || topic.replication_factor.is_none());
-    if head.version < 4 && is_unsaid {
+    let is_unsaid = |topic: &NewTopic| {
+        topic.assignments.is_empty() && (topic.partitions.is_none() || topic.replication_factor.is_none())
+    };
+    if head.version < 4 && topics.iter().any(is_unsaid) {
         return Err(ClientError::Unsupported(head.api));
     }
     let mut request = CreateTopicsRequest::default();
@@ -50,10 +52,17 @@ fn creatable(topic: &NewTopic) -> CreatableTopic {
         config.value = Some(StrBytes::from(value.as_str()));
         config
     };
+    let assignment = |(partition, replicas): (i32, &Vec<BrokerId>)| {
+        let mut assignment = CreatableReplicaAssignment::default();
+        assignment.partition_index = partition;
+        assignment.broker_ids = replicas.iter().map(|replica| replica.0).collect();
+        assignment
+    };
     let mut creatable = CreatableTopic::default();
     creatable.name = StrBytes::from(topic.name.as_str());
     creatable.num_partitions = topic.partitions.unwrap_or(-1);
     creatable.replication_factor = topic.replication_factor.unwrap_or(-1);
+    creatable.assignments = (0..).zip(&topic.assignments).map(assignment).collect();
     creatable.configs = topic.configs.iter().map(config).collect();
     creatable
 }

@@ -2,6 +2,7 @@
 //!
 //! ```text
 //! create topic orders partitions=2 segment.bytes=1000
+//! create topic orders assignment=2:3,3:1     each partition's replicas, its leader first, as `kafka-topics` takes them
 //! delete topic orders
 //! alter topic orders segment.bytes=500       and `alter broker 1 …`
 //! delete records orders 0 before=5           before=-1: all that may be read
@@ -29,7 +30,7 @@ const REPLICAS_MAX: u64 = i16::MAX as u64;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Request {
-    CreateTopic { topic: String, partitions: Option<i32>, replicas: Option<i16>, configs: Vec<(String, String)> },
+    CreateTopic(NewTopic),
     DeleteTopic { topic: String },
     Alter { of: Altered, configs: Vec<(String, String)> },
     DeleteRecords { topic: String, partition: PartitionIndex, before: Offset },
@@ -89,13 +90,7 @@ pub(super) fn parse(verb: &str, words: &mut Words<'_>) -> Result<Option<Asked>, 
     let by = words.option("by").map(Word::visitor).transpose()?.unwrap_or(0);
     let mut times = 1;
     let request = match verb {
-        "create" => {
-            words.must_have("topic")?;
-            let partitions = words.number_option("partitions", PARTITIONS_MAX)?.map(|count| count as i32);
-            let replicas = words.number_option("replicas", REPLICAS_MAX)?.map(|count| count as i16);
-            let topic = words.word("the topic's name")?.text()?;
-            Request::CreateTopic { topic, partitions, replicas, configs: configs(words)? }
-        }
+        "create" => Request::CreateTopic(new_topic(words)?),
         "delete" if words.has("topic") => Request::DeleteTopic { topic: words.word("the topic")?.text()? },
         "delete" if words.has("records") => {
             let (topic, partition) = place(words)?;
@@ -123,6 +118,31 @@ pub(super) fn parse(verb: &str, words: &mut Words<'_>) -> Result<Option<Asked>, 
 pub(super) fn place(words: &mut Words<'_>) -> Result<(String, PartitionIndex), Wrong> {
     let topic = words.word("the topic")?.text()?;
     Ok((topic, words.word("the partition")?.number(i32::MAX as u64)? as PartitionIndex))
+}
+
+fn new_topic(words: &mut Words<'_>) -> Result<NewTopic, Wrong> {
+    words.must_have("topic")?;
+    let partitions = words.number_option("partitions", PARTITIONS_MAX)?.map(|count| count as i32);
+    let replication_factor = words.number_option("replicas", REPLICAS_MAX)?.map(|count| count as i16);
+    let assignments = words.option("assignment").map_or(Ok(Vec::new()), assignments)?;
+    let name = words.word("the topic's name")?.text()?;
+    Ok(NewTopic { name, partitions, replication_factor, assignments, configs: configs(words)? })
+}
+
+/// Whether there are such brokers is the controller's to say.
+fn assignments(word: Word<'_>) -> Result<Vec<Vec<BrokerId>>, Wrong> {
+    let mut assignments = Vec::new();
+    for partition in word.0.split(',') {
+        if assignments.len() as u64 == PARTITIONS_MAX {
+            return Err(format!("assignment: at most {PARTITIONS_MAX} partitions"));
+        }
+        let mut replicas = Vec::new();
+        for replica in partition.split(':') {
+            replicas.push(BrokerId(Word(replica).broker()? as i32 + 1));
+        }
+        assignments.push(replicas);
+    }
+    Ok(assignments)
 }
 
 fn altered(words: &mut Words<'_>) -> Result<Altered, Wrong> {
@@ -208,10 +228,7 @@ impl Request {
     /// As a client is asked it.
     pub fn question(&self) -> Question {
         match self.clone() {
-            Self::CreateTopic { topic: name, partitions, replicas: replication_factor, configs } => {
-                let topic = NewTopic { name, partitions, replication_factor, configs };
-                Question::CreateTopics { topics: vec![topic], validate_only: false }
-            }
+            Self::CreateTopic(topic) => Question::CreateTopics { topics: vec![topic], validate_only: false },
             Self::DeleteTopic { topic } => Question::DeleteTopics { topics: vec![topic] },
             Self::Alter { of, configs } => {
                 let resource = match of {
@@ -260,10 +277,11 @@ impl Produce {
 impl fmt::Display for Request {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::CreateTopic { topic, partitions, replicas, configs } => {
-                write!(f, "create topic {}", Quoted(topic))?;
+            Self::CreateTopic(NewTopic { name, partitions, replication_factor, assignments, configs }) => {
+                write!(f, "create topic {}", Quoted(name))?;
                 partitions.map_or(Ok(()), |count| write!(f, " partitions={count}"))?;
-                replicas.map_or(Ok(()), |count| write!(f, " replicas={count}"))?;
+                replication_factor.map_or(Ok(()), |count| write!(f, " replicas={count}"))?;
+                write_assignments(f, assignments)?;
                 write_configs(f, configs)
             }
             Self::DeleteTopic { topic } => write!(f, "delete topic {}", Quoted(topic)),
@@ -303,6 +321,18 @@ impl fmt::Display for Produce {
         write_unless(f, self.records == 1, format_args!(" records={}", self.records))?;
         write_unless(f, self.codec == Compression::None, format_args!(" codec={}", self.codec.name()))
     }
+}
+
+fn write_assignments(f: &mut fmt::Formatter<'_>, assignments: &[Vec<BrokerId>]) -> fmt::Result {
+    let mut before = " assignment=";
+    for replicas in assignments {
+        for replica in replicas {
+            write!(f, "{before}{replica}")?;
+            before = ":";
+        }
+        before = ",";
+    }
+    Ok(())
 }
 
 pub(super) fn write_configs(f: &mut fmt::Formatter<'_>, configs: &[(String, String)]) -> fmt::Result {

@@ -8,8 +8,9 @@ use super::{
     *,
 };
 use crate::{
-    client::question::Acks,
+    client::question::{Acks, NewTopic},
     config::BrokerConfig,
+    ids::BrokerId,
     record::Compression,
     world::{fault::FAULTS, swarm::WORK},
 };
@@ -199,9 +200,12 @@ fn request() -> impl Strategy<Value = Request> {
         select(&Compression::ALL[..]),
         0..9_u32,
     );
+    let assignments = vec(vec((1..9).prop_map(BrokerId), 1..3), 0..3);
     prop_oneof![
-        (text(), option::of(0..1_000), option::of(0..9_i16), configs()).prop_map(
-            |(topic, partitions, replicas, configs)| Request::CreateTopic { replicas, topic, partitions, configs }
+        (text(), option::of(0..1_000), option::of(0..9_i16), assignments, configs()).prop_map(
+            |(name, partitions, replication_factor, assignments, configs)| {
+                Request::CreateTopic(NewTopic { name, partitions, replication_factor, assignments, configs })
+            }
         ),
         text().prop_map(|topic| Request::DeleteTopic { topic }),
         (text(), configs()).prop_map(|(topic, configs)| Request::Alter { of: Altered::Topic(topic), configs }),

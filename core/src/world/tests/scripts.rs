@@ -2,6 +2,7 @@
 
 use super::told;
 use crate::{
+    ids::{BrokerId, TopicPartition},
     time::Instant,
     world::{Phase, World, scenario::Scenario},
 };
@@ -45,6 +46,21 @@ fn logs_and_events_are_looked_for_at_every_broker() {
         format!("produce t k v partition={partition}; expect event BatchAppended; expect log end t {partition} is 1\n")
     });
     ended(&format!("brokers 3\nvoters 3\ncreate topic t replicas=1 partitions=3\n{}", partitions.collect::<String>()));
+}
+
+#[test]
+fn a_topic_lies_where_its_assignment_says() {
+    let world = ended(
+        "brokers 3\nvoters 1\nexpect serving 2 within 10s\nexpect serving 3 within 10s\n\
+         create topic t assignment=2:9; expect error INVALID_REPLICA_ASSIGNMENT\n\
+         create topic t assignment=3:1,2:3; expect ok",
+    );
+    let cluster = world.servers[0].node.as_ref().and_then(|node| node.cluster()).expect("it is a voter");
+    let topic = cluster.image().topic_named("t").expect("it was made").id();
+    for (partition, replicas) in [(0, [3, 1]), (1, [2, 3])] {
+        let placed = cluster.image().partition(TopicPartition { topic, partition }).expect("it has two");
+        assert_eq!(placed.replicas, replicas.map(BrokerId));
+    }
 }
 
 #[test]

@@ -89,7 +89,7 @@ impl Visitor {
 
     fn create(&mut self, swarm: &Swarm, now: Instant, name: String) -> ClientCall {
         let (partitions, replication_factor) = (Some(swarm.partitions), Some(swarm.replicas));
-        let topic = NewTopic { name, partitions, replication_factor, configs: Vec::new() };
+        let topic = NewTopic { name, partitions, replication_factor, ..NewTopic::default() };
         self.ask(now, What::Other, Question::CreateTopics { topics: vec![topic], validate_only: false })
     }
 

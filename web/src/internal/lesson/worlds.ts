@@ -13,7 +13,6 @@ export function broker(clients: number, topic: string, settings = ''): string {
  * broker 2 leads it. Clients are as patient as the Java client is.
  */
 export const CLUSTER = `ottla 1
-random 4
 brokers 4
 voters 1
 visitors 2
@@ -25,5 +24,5 @@ expect serving 3 within 1m
 expect serving 4 within 1m
 client visitor-1
 client visitor-2
-create topic orders partitions=1 replicas=3
+create topic orders assignment=2:3:4
 `;
