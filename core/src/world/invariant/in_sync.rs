@@ -33,15 +33,14 @@ pub(super) fn check(servers: &[Server], controller: Option<&Image>, leader: &Par
             return Err(("R6", format!("{id:?}: {replica} is in sync, and its leader does not wait for it")));
         }
         let index = replica.0 as u32 - 1;
-        let topics = servers.get(index as usize).and_then(|server| server.node.as_ref()?.topics());
+        let node = servers.get(index as usize).and_then(|server| server.node.as_ref());
+        let topics = node.and_then(|node| node.topics());
         let found = topics.and_then(|topics| topics.partitions.get(id)).filter(|_| !losses.is_suspect(id, index));
         // Taken off and put on again, it has a new log. A leader that has heard of neither rightly counts what the old one had.
-        let is_new = |found: &Partition| {
-            found
-                .placement()
-                .is_some_and(|its| its.leader_epoch > placement.leader_epoch && !its.in_sync.contains(replica))
-        };
-        let Some(end) = found.filter(|found| !is_new(found)).map(Partition::committed_end) else { continue };
+        let known = node.and_then(|node| node.cluster()?.image().partition(id));
+        let is_new =
+            known.is_some_and(|its| its.leader_epoch > placement.leader_epoch && !its.in_sync.contains(replica));
+        let Some(end) = found.filter(|_| !is_new).map(Partition::committed_end) else { continue };
         if (is_maximal || is_decided) && end < high_watermark {
             let code = if placement.in_sync.contains(replica) || is_decided { "R2" } else { "R5" };
             let what = format!("{id:?}: {replica} counts as in sync with a log up to {end}, and readers see up to");
