@@ -1,5 +1,5 @@
 //! The stories of `tests/scenarios`: each ends as it says, as it is written and with other randomness (B18, B19, B21, T02, T07, T08,
-//! T12, T13, T14, G07, W01, W02, W03; P2, R10, T1, S1, S5). `quorum` is clusters by seed, of two versions at first (K7), with
+//! T12, T13, T14, T17, G07, W01, W02, W03; P2, R10, T1, S1, S5). `quorum` is clusters by seed, of two versions at first (K7), with
 //! snapshots of their metadata all the time (Q06); `replication` has partitions on several of them, which all are led and whole
 //! again once nothing goes wrong any more (R5, R6, R8, R9, L2, L4, L6, L9). In `voter-added-while-down` others vote than at first (O3, Q11).
 

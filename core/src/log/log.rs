@@ -264,7 +264,8 @@ impl Log {
     /// durable. A batch of an idempotent producer that is here already is not appended again.
     ///
     /// # Errors
-    /// `RecordListTooLarge` of a batch larger than a segment; those of `ProducerState::check`.
+    /// `RecordListTooLarge` of a batch larger than a segment; `OutOfOrderSequenceNumber` where the very first batch is not its
+    /// producer's first; those of `ProducerState::check`.
     pub fn append(
         &mut self,
         turn: &mut Turn<'_>,
@@ -284,6 +285,11 @@ impl Log {
         {
             let (base_offset, last_offset) = (kept.first_offset(), kept.last_offset);
             return Ok(Appended { base_offset, last_offset, append_time: Some(kept.timestamp), is_duplicate: true });
+        }
+        // A log that never held anything has forgotten nobody: a batch before this one was refused, say while the topic was
+        // being made, and could never be taken behind it (KAFKA-15591).
+        if self.log_end == 0 && sent.has_producer() && sent.base_sequence > 0 {
+            return Err(ErrorCode::OutOfOrderSequenceNumber);
         }
         batch.place(self.log_end, epoch);
         self.append_placed(turn, dir, config, &batch);

@@ -32,7 +32,7 @@ pub enum Outcome {
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Operation {
-    /// Values are unique over all sends. `is_once`: sent under a producer id.
+    /// Values are unique over all sends, and a visitor's rise. `is_once`: sent under a producer id.
     Send { key: Key, values: Vec<u64>, outcome: Outcome, is_once: bool },
     /// What a reader saw where it had left off, in order.
     Poll { key: Key, records: Vec<(Offset, u64)> },

@@ -156,6 +156,7 @@ impl Accumulator {
         let index = queue.index_of(number)?;
         let batch = queue.batches.remove(index)?;
         queue.sequences.is_broken |= !is_kept && batch.stamp.is_some();
+        queue.sequences.is_known |= is_kept && batch.stamp.is_some();
         self.used_bytes -= batch.reserved_bytes;
         Some(batch)
     }
@@ -238,12 +239,14 @@ impl Queue {
         if self.batches.iter().take(index).any(|batch| batch.stamp.is_some()) {
             return false;
         }
-        let batch = &mut self.batches[index];
-        if !batch.may_arrive {
-            batch.stamp = None;
-            self.sequences.is_broken = true;
+        if self.batches[index].may_arrive {
+            return true;
         }
-        batch.may_arrive
+        // Before the partition has kept anything, what is stamped behind it was split off it and has never left.
+        let count = if self.sequences.is_known { 1 } else { self.batches.len() };
+        self.batches.iter_mut().skip(index).take(count).for_each(|batch| batch.stamp = None);
+        self.sequences.is_broken = true;
+        false
     }
 
     /// The batch that goes next: what was sent before goes before what was not.

@@ -2,8 +2,10 @@
 //! Java client's `TransactionManager`; its transactions are in `transaction.rs`).
 //!
 //! - A batch keeps its stamp for as long as it may have arrived: sent again, it is the same batch.
-//! - Batches that were not sent before follow one another without waiting. One that is sent again waits until those before it
-//!   are answered, or it would be refused for the gap.
+//! - A partition is sent one batch at a time until it has kept one. A leader takes any sequence of a producer that it does not
+//!   know: had it refused the first batch and taken the second, the first could only come behind it.
+//! - From then on batches that were not sent before follow one another without waiting. One that is sent again waits until
+//!   those before it are answered, or it would be refused for the gap.
 //! - No more than four follow one that is unanswered, over whichever connection: the next leader may take them while it is still
 //!   under way to the last, and would have forgotten it by the time it is sent again.
 //! - A sequence that cannot be used up (its batch was refused, given up while it may have arrived, or the broker has lost
@@ -14,8 +16,9 @@
 //!   it would be there twice if that copy came first.
 //! - When epochs run out, another producer id is asked for.
 //!
-//! Differs from the Java client: it gives the next epoch to batches under way too, so that one whose answer is lost may be
-//! there twice; and once it was fenced it sends nothing any more, where this one takes another producer id.
+//! Differs from the Java client: it does not wait for a partition's first answer, and loses a batch that was overtaken then
+//! (KAFKA-15591); it gives the next epoch to batches under way too, so that one whose answer is lost may be there twice; and
+//! once it was fenced it sends nothing any more, where this one takes another producer id.
 
 use std::collections::VecDeque;
 
@@ -52,6 +55,8 @@ pub(super) struct Sequences {
     stamped: u64,
     /// One is missing for good.
     pub is_broken: bool,
+    /// The partition has kept a batch of this producer id, in whichever epoch, and so refuses what comes behind a gap.
+    pub is_known: bool,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -99,11 +104,13 @@ impl Idempotence {
                 return Ok(false);
             };
             let next = if identity.epoch == 0 { first } else { 0 };
-            *sequences = Sequences { counted: Some((identity, topic)), next, stamped: 0, is_broken: false };
+            let is_same = sequences.counted.is_some_and(|(before, to)| (before.id, to) == (identity.id, topic));
+            let is_known = sequences.is_known && is_same;
+            *sequences = Sequences { counted: Some((identity, topic)), next, stamped: 0, is_broken: false, is_known };
         }
         let oldest = batches.iter().take(index).find(|batch| batch.stamp.is_some());
-        if oldest.is_some_and(|oldest| sequences.stamped >= oldest.stamped_after + u64::from(IDEMPOTENT_IN_FLIGHT_MAX))
-        {
+        let under_way_max = if sequences.is_known { IDEMPOTENT_IN_FLIGHT_MAX } else { 1 };
+        if oldest.is_some_and(|oldest| sequences.stamped >= oldest.stamped_after + u64::from(under_way_max)) {
             return Ok(false);
         }
         let Some((Identity { id, epoch }, _)) = sequences.counted else { return Ok(false) };

@@ -88,6 +88,21 @@ fn five_requests_are_under_way_and_more_wait() {
     assert_eq!(stamps(&stage)[6], (0, 6));
 }
 
+/// KAFKA-15591.
+#[test]
+fn nothing_follows_a_partitions_first_batch_until_it_is_kept() {
+    let mut stage = Stage::new(Script::default());
+    stage.script.next(Api::Produce, Reaction::Silence);
+    let calls: Vec<CallId> = ["a", "b"].map(|value| ask(&mut stage, value)).into();
+    let [heard] = stage.script.heard_of(Api::Produce)[..] else { panic!("one is under way") };
+    let (connection, bytes) = (heard.connection, heard.frame(&refused(heard, ErrorCode::NotLeaderOrFollower)));
+    stage.input(Input::Bytes { connection, bytes });
+    for (offset, call) in (0..).zip(calls) {
+        assert_eq!(first(stage.until_answered(call)), kept(offset));
+    }
+    assert_eq!(stamps(&stage), [(0, 0), (0, 1)]);
+}
+
 #[test]
 fn of_a_long_queue_the_front_is_told_and_how_long_it_is() {
     let mut stage = Stage::with_configs(Script::default(), &[("batch.size", "0")]);
@@ -175,12 +190,13 @@ fn a_new_leader_that_is_told_is_asked_at_once() {
 #[test]
 fn the_next_leader_is_not_made_to_forget_a_batch_that_is_under_way_to_the_last() {
     let mut stage = Stage::new(Script::default());
+    assert_eq!(produce(&mut stage, "first"), kept(0));
     let mut calls = Vec::new();
     for value in ["a", "b"] {
         stage.script.next(Api::Produce, Reaction::Silence);
         calls.push(ask(&mut stage, value));
     }
-    let appended: Vec<Heard> = stage.script.heard_of(Api::Produce).into_iter().cloned().collect();
+    let appended: Vec<Heard> = stage.script.heard_of(Api::Produce).into_iter().skip(1).cloned().collect();
     appended.iter().for_each(|heard| drop(stage.script.body_of(heard)));
     let refuse = |stage: &mut Stage, heard: &Heard| {
         stage.script.new_leader = Some((2, 4));
@@ -189,12 +205,12 @@ fn the_next_leader_is_not_made_to_forget_a_batch_that_is_under_way_to_the_last()
     };
     refuse(&mut stage, &appended[0]);
     calls.extend(["c", "d", "e", "f", "g"].map(|value| ask(&mut stage, value)));
-    assert_eq!(stamps(&stage).len(), 6, "four follow the second");
+    assert_eq!(stamps(&stage).len(), 7, "four follow b");
     refuse(&mut stage, &appended[1]);
-    for (offset, call) in (0..).zip(calls) {
+    for (offset, call) in (1..).zip(calls) {
         assert_eq!(first(stage.until_answered(call)), kept(offset));
     }
-    assert_eq!(stamps(&stage), [0, 1, 2, 3, 4, 5, 6].map(|sequence| (0, sequence)));
+    assert_eq!(stamps(&stage), [0, 1, 2, 3, 4, 5, 6, 7].map(|sequence| (0, sequence)));
 }
 
 #[test]

@@ -8,7 +8,8 @@ use crate::{
     error::ErrorCode,
     ids::*,
     log::{
-        DirState,
+        DirState, Log,
+        producer_state::sequence_after,
         tests::world::{batch, idempotent},
     },
     rng::Rng,
@@ -159,9 +160,7 @@ pub(super) fn take(broker: &mut Broker, step: Step) -> bool {
         Produce(name, partition, producer) => {
             if let Some(id) = id(broker, name, partition) {
                 let log = broker.partitions.get(id).expect("a partition").log();
-                let entry = log.producers().get(producer);
-                let last = entry.and_then(|entry| Some((entry.epoch, entry.batches.back()?.last_sequence)));
-                let (epoch, sequence) = last.map_or((3, i32::MAX - 1), |(epoch, last)| (epoch, next_sequence(last)));
+                let (epoch, sequence) = next_of(log, producer);
                 append(broker, id, idempotent(2, now, (producer, epoch, sequence)));
             }
         }
@@ -195,8 +194,14 @@ pub(super) fn take(broker: &mut Broker, step: Step) -> bool {
     true
 }
 
-fn next_sequence(last: Sequence) -> Sequence {
-    crate::log::producer_state::sequence_after(last, 1)
+/// The epoch and sequence with which a producer goes on. One that is new begins where sequences wrap, if the log lets it.
+fn next_of(log: &Log, producer: ProducerId) -> (ProducerEpoch, Sequence) {
+    let entry = log.producers().get(producer);
+    match entry.and_then(|entry| Some((entry.epoch, entry.batches.back()?.last_sequence))) {
+        Some((epoch, last)) => (epoch, sequence_after(last, 1)),
+        None if log.log_end_offset() == 0 => (3, 0),
+        None => (3, i32::MAX - 1),
+    }
 }
 
 fn append(broker: &mut Broker, id: TopicPartition, batch: crate::record::Batch) {

@@ -84,6 +84,7 @@ impl History {
         self.check_sends(&standings, &key_of, &was_unknown, &mut found);
         self.check_polls(&standings, is_compacted, &mut found);
         self.check_order_of_sends(&standings, &mut found);
+        self.check_order_under_way(&standings, &mut found);
         found
     }
 
@@ -255,6 +256,24 @@ impl History {
             }
             let furthest = before.last().map_or(*base, |(_, furthest)| *base.max(furthest));
             before.push((recorded.ended, furthest));
+        }
+    }
+
+    /// Under a producer id sends keep their order though they are under way together.
+    fn check_order_under_way(&self, standings: &SortedMap<Key, Standing>, found: &mut Vec<Anomaly>) {
+        let mut sent: Vec<((u32, Key), Option<u64>, Offset)> = Vec::new();
+        for Recorded { visitor, operation, .. } in self.kept() {
+            if let Operation::Send { key, values, outcome: Outcome::Acknowledged(base), is_once: true } = operation {
+                sent.push(((*visitor, *key), values.first().copied(), *base));
+            }
+        }
+        sent.sort_unstable();
+        for ((of, _, earlier), (of_next, _, later)) in sent.iter().zip(sent.iter().skip(1)) {
+            let (visitor, key) = of;
+            if of == of_next && later < earlier && standings.contains_key(key) {
+                let what = format!("{key:?}: visitor {visitor} sent to {later} after {earlier}");
+                found.push(Anomaly { code: "nonmonotonic-send", what });
+            }
         }
     }
 }

@@ -134,12 +134,17 @@ fn a_reader_goes_on_where_it_left_off() {
 #[test]
 fn sends_keep_their_order() {
     assert_eq!(found([kept(&[2], 1), kept(&[1], 0)]), ["nonmonotonic-send"]);
-    let mut concurrent = History::default();
-    for (value, base, begun, ended) in [(2, 1, 10, 20), (1, 0, 15, 25)] {
-        let (begun, ended, operation) = (Instant(begun), Instant(ended), kept(&[value], base));
-        concurrent.push(Recorded { visitor: 1, begun, ended, operation });
-    }
-    assert_eq!(codes(&concurrent), Vec::<&str>::new(), "neither was first");
+    let overtaken = |is_once| {
+        let mut history = History::default();
+        for (value, base, begun, ended) in [(2, 0, 15, 20), (1, 1, 10, 25)] {
+            let operation =
+                Operation::Send { key: KEY, values: vec![value], outcome: Outcome::Acknowledged(base), is_once };
+            history.push(Recorded { visitor: 1, begun: Instant(begun), ended: Instant(ended), operation });
+        }
+        codes(&history)
+    };
+    assert_eq!(overtaken(false), Vec::<&str>::new(), "what is sent again may be overtaken");
+    assert_eq!(overtaken(true), ["nonmonotonic-send"]);
 }
 
 #[test]

@@ -310,6 +310,7 @@ fn a_compacted_topic_wants_keys() {
 fn sequences_are_checked() {
     compare(|both| {
         both.create("sequences", 2, &[]);
+        produce(both, "a log that has held something", 12, ("sequences", 1), &batch_at(1_000, &[b"one"]).bytes());
         let ids = [both.kafka.init_producer(), both.ours.init_producer()];
         let mut send = |what: &str, partition: i32, epoch: i16, sequence: i32, count: usize| {
             let values = vec![&b"value"[..]; count];
@@ -348,10 +349,28 @@ fn sequences_are_checked() {
     });
 }
 
+/// KAFKA-15591. With a Kafka that has the mend, this is no difference any more.
+#[test]
+fn only_kafka_lets_the_first_batch_of_a_log_be_overtaken() {
+    let mut both = Both::connect();
+    both.create("overtaken", 1, &[]);
+    let errors = [&mut both.kafka, &mut both.ours].map(|side| {
+        let id = side.init_producer();
+        [1, 0].map(|sequence| {
+            let batch = batch_at(1_000, &[b"one"]).from_producer(id, 0, sequence);
+            let answer = side.ask(12, &producing("overtaken", 0, batch.bytes())).answer().expect("an answer");
+            answer.responses[0].partition_responses[0].error_code
+        })
+    });
+    let out_of_order = ErrorCode::OutOfOrderSequenceNumber as i16;
+    assert_eq!(errors, [[0, out_of_order], [out_of_order, 0]]);
+}
+
 #[test]
 fn sequences_go_round() {
     compare(|both| {
         both.create("round", 1, &[]);
+        produce(both, "a log that has held something", 12, ("round", 0), &batch_at(1_000, &[b"one"]).bytes());
         let ids = [both.kafka.init_producer(), both.ours.init_producer()];
         let mut send = |what: &str, sequence: i32, count: usize| {
             let values = vec![&b"value"[..]; count];
