@@ -3,7 +3,8 @@
 //!
 //! - A batch keeps its stamp for as long as it may have arrived: sent again, it is the same batch.
 //! - A partition is sent one batch at a time until it has kept one. A leader takes any sequence of a producer that it does not
-//!   know: had it refused the first batch and taken the second, the first could only come behind it.
+//!   know: had it refused the first batch and taken the second, the first could only come behind it. That can still happen
+//!   where a leader has forgotten the producer, as one does that began its log behind the producer's last batch.
 //! - From then on batches that were not sent before follow one another without waiting. One that is sent again waits until
 //!   those before it are answered, or it would be refused for the gap.
 //! - No more than four follow one that is unanswered, over whichever connection: the next leader may take them while it is still
