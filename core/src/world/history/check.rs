@@ -261,19 +261,22 @@ impl History {
 
     /// Under a producer id sends keep their order though they are under way together.
     fn check_order_under_way(&self, standings: &SortedMap<Key, Standing>, found: &mut Vec<Anomaly>) {
-        let mut sent: Vec<((u32, Key), Option<u64>, Offset)> = Vec::new();
+        // In the order in which they were begun, which is nearly that in which they ended: the first value, and its offset.
+        let mut sent: SortedMap<(u32, Key), Vec<(u64, Offset)>> = SortedMap::new();
         for Recorded { visitor, operation, .. } in self.kept() {
-            if let Operation::Send { key, values, outcome: Outcome::Acknowledged(base), is_once: true } = operation {
-                sent.push(((*visitor, *key), values.first().copied(), *base));
-            }
-        }
-        sent.sort_unstable();
-        for ((of, _, earlier), (of_next, _, later)) in sent.iter().zip(sent.iter().skip(1)) {
-            let (visitor, key) = of;
-            if of == of_next && later < earlier && standings.contains_key(key) {
-                let what = format!("{key:?}: visitor {visitor} sent to {later} after {earlier}");
+            let Operation::Send { key, values, outcome: Outcome::Acknowledged(base), is_once: true } = operation else {
+                continue;
+            };
+            let Some(value) = values.first().filter(|_| standings.contains_key(key)) else { continue };
+            let others = sent.entry((*visitor, *key)).or_default();
+            let place = others.partition_point(|(other, _)| other < value);
+            let (before, behind) = others.split_at(place);
+            if before.last().is_some_and(|(_, at)| at > base) || behind.first().is_some_and(|(_, at)| at < base) {
+                let what =
+                    format!("{key:?}: what visitor {visitor} sent to {base} has changed places with another send");
                 found.push(Anomaly { code: "nonmonotonic-send", what });
             }
+            others.insert(place, (*value, *base));
         }
     }
 }

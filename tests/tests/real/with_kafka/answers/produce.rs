@@ -362,7 +362,7 @@ fn only_kafka_lets_the_first_batch_of_a_log_be_overtaken() {
             answer.responses[0].partition_responses[0].error_code
         })
     });
-    let out_of_order = ErrorCode::OutOfOrderSequenceNumber as i16;
+    let out_of_order = ErrorCode::OutOfOrderSequenceNumber.code();
     assert_eq!(errors, [[0, out_of_order], [out_of_order, 0]]);
 }
 
