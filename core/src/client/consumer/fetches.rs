@@ -45,6 +45,11 @@ impl Consumer {
             }
             let config = &self.options.config;
             let session = self.sessions.entry(broker).or_default();
+            // Where it ends was told to a fetch from before a seek, or before it was assigned again, and is no news now.
+            let has_missed = |of| session.has(of) && self.partitions.get(of).is_some_and(|partition| partition.end < 0);
+            if partitions.keys().any(has_missed) {
+                session.begin_anew();
+            }
             let saying = session.next(partitions);
             let fetch = SessionFetch {
                 broker,

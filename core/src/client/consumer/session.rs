@@ -51,6 +51,16 @@ impl Session {
         Saying { session: self.id, epoch: self.epoch, partitions, forgotten: forgotten.collect() }
     }
 
+    /// Whether the broker has been asked for it, and says no more of it than what is new.
+    pub fn has(&self, of: &NamedPartition) -> bool {
+        self.asked.contains_key(of)
+    }
+
+    /// The next request says all, and all is answered.
+    pub fn begin_anew(&mut self) {
+        self.epoch = 0;
+    }
+
     /// Partitions that an answer may tell of.
     pub fn len(&self) -> u32 {
         self.asked.len() as u32
@@ -75,7 +85,7 @@ impl Session {
         if why.code() == Some(ErrorCode::FetchSessionIdNotFound) {
             self.id = 0;
         }
-        self.epoch = 0;
+        self.begin_anew();
     }
 }
 

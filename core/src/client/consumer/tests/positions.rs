@@ -117,6 +117,24 @@ fn a_session_says_only_what_is_new() {
     assert_eq!(last, Some((2, 1)));
 }
 
+/// A session tells where a partition ends once, and then only when that changes.
+#[test]
+fn the_end_of_a_quiet_partition_is_learned_though_its_session_has_told_it() {
+    let lag = |stage: &Stage| stage.consumer.assignment().map(|(.., lag)| lag).collect::<Vec<_>>();
+    // The first answer is to what was asked before the seek.
+    let mut stage = assigned(&[]);
+    stage.consumer.seek(&of(0), SeekTo::Offset(3)).unwrap();
+    (0..2).for_each(|_| stage.wait(Duration::from_secs(1)));
+    assert_eq!(lag(&stage), [Some(0)]);
+    // It is given up and taken again while a fetch waits, so that the session never forgets it.
+    stage.consumer.assign(stage.now.monotonic, vec![of(1)]);
+    stage.consumer.assign(stage.now.monotonic, vec![of(0)]);
+    stage.run();
+    assert_eq!(lag(&stage), [None]);
+    (0..2).for_each(|_| stage.wait(Duration::from_secs(1)));
+    assert_eq!(lag(&stage), [Some(0)]);
+}
+
 /// KIP-392.
 #[test]
 fn a_nearer_replica_is_read_for_as_long_as_it_can_be() {

@@ -8,7 +8,7 @@ use bytes::Bytes;
 use super::super::{assignor::subscriber::write_assignment, *};
 use crate::{
     client::{
-        question::{SessionFetch, SessionPartition},
+        question::SessionFetch,
         reply::{
             ClusterMetadata, Joined, JoinedMember, MemberTold, PartitionMetadata, SessionFetched, SessionRecords,
             TopicMetadata,
@@ -26,6 +26,13 @@ pub fn of(partition: PartitionIndex) -> NamedPartition {
     NamedPartition::new("t", partition)
 }
 
+/// What a broker's fetch session has of a partition.
+struct Remembered {
+    offset: Offset,
+    /// As it was told last.
+    end: Option<Offset>,
+}
+
 pub struct Stage {
     pub consumer: Consumer,
     pub now: Now,
@@ -39,8 +46,7 @@ pub struct Stage {
     pub epoch_end: Option<(LeaderEpoch, Offset)>,
     /// A replica that is nearer than the leader, and up to where it has records.
     pub nearer: Option<(BrokerId, Offset)>,
-    /// What brokers remember of their fetch sessions.
-    sessions: SortedMap<BrokerId, SortedMap<PartitionIndex, SessionPartition>>,
+    sessions: SortedMap<BrokerId, SortedMap<PartitionIndex, Remembered>>,
     /// A fetch that waits for records.
     waiting: Option<SessionFetch>,
     /// The next answer to such an errand.
@@ -132,8 +138,8 @@ impl Stage {
     pub fn wait(&mut self, time: Duration) {
         self.now.monotonic = self.now.monotonic + time;
         if let Some(fetch) = self.waiting.take() {
-            let nothing = SessionFetched { session: 7, partitions: Vec::new() };
-            self.consumer.on_reply(self.now.monotonic, Errand::Fetch(fetch.broker), Ok(Reply::SessionFetch(nothing)));
+            let news = self.tell(fetch.broker, self.news(&fetch));
+            self.consumer.on_reply(self.now.monotonic, Errand::Fetch(fetch.broker), Ok(news));
         }
         self.run();
     }
@@ -245,39 +251,60 @@ impl Stage {
             *session = SortedMap::new();
         }
         fetch.forgotten.drain(..).for_each(|gone| _ = session.remove(&gone.partition));
-        session.extend(fetch.partitions.drain(..).map(|partition| (partition.partition, partition)));
-        let session = session.clone();
+        for said in fetch.partitions.drain(..) {
+            let end = session.get(&said.partition).and_then(|before| before.end);
+            session.insert(said.partition, Remembered { offset: said.offset, end });
+        }
+        let news = self.news(&fetch);
+        if !news.iter().any(is_urgent) {
+            // It was said, and is not said again.
+            self.waiting = Some(SessionFetch { epoch: fetch.epoch.max(1), ..fetch });
+            return None;
+        }
+        Some(self.tell(fetch.broker, news))
+    }
+
+    /// Of the partitions that have records, or another end than was told.
+    fn news(&self, fetch: &SessionFetch) -> Vec<SessionRecords> {
         let nearer = self.nearer.filter(|_| !fetch.rack.is_empty());
-        let mut partitions = Vec::new();
-        for (index, asked) in session.iter() {
-            let is_leader = fetch.broker == BROKER;
+        let is_leader = fetch.broker == BROKER;
+        let mut news = Vec::new();
+        for (index, asked) in self.sessions.get(&fetch.broker).unwrap().iter() {
             let preferred = nearer.filter(|(_, end)| is_leader && asked.offset <= *end).map(|(replica, _)| replica);
             let end = nearer.filter(|_| !is_leader).map_or(self.end(*index), |(_, end)| end);
             let log = self.logs.get(index).into_iter().flatten();
             let batches =
                 log.filter(|batch| preferred.is_none() && (asked.offset..end).contains(&batch.header().last_offset()));
             let records: Vec<u8> = batches.flat_map(|batch| batch.to_bytes().to_vec()).collect();
-            let error = (asked.offset > end).then(|| ErrorCode::OffsetOutOfRange.into());
-            if !records.is_empty() || error.is_some() || preferred.is_some() {
-                partitions.push(SessionRecords {
-                    topic: String::new(),
-                    topic_id: TOPIC,
-                    partition: *index,
-                    error,
-                    high_watermark: end,
-                    last_stable_offset: end,
-                    log_start: 0,
-                    aborted: Vec::new(),
-                    records: Bytes::from(records),
-                    preferred,
-                });
+            let told = SessionRecords {
+                topic: String::new(),
+                topic_id: TOPIC,
+                partition: *index,
+                error: (asked.offset > end).then(|| ErrorCode::OffsetOutOfRange.into()),
+                high_watermark: end,
+                last_stable_offset: end,
+                log_start: 0,
+                aborted: Vec::new(),
+                records: Bytes::from(records),
+                preferred,
+            };
+            if is_urgent(&told) || asked.end != Some(end) {
+                news.push(told);
             }
         }
-        if partitions.is_empty() {
-            // It was said, and is not said again.
-            self.waiting = Some(SessionFetch { epoch: fetch.epoch.max(1), ..fetch });
-            return None;
-        }
-        Some(Reply::SessionFetch(SessionFetched { session: 7, partitions }))
+        news
     }
+
+    fn tell(&mut self, broker: BrokerId, partitions: Vec<SessionRecords>) -> Reply {
+        let session = self.sessions.get_mut(&broker).unwrap();
+        for told in &partitions {
+            session.get_mut(&told.partition).unwrap().end = Some(told.high_watermark);
+        }
+        Reply::SessionFetch(SessionFetched { session: 7, partitions })
+    }
+}
+
+/// No fetch waits that has this to tell.
+fn is_urgent(told: &SessionRecords) -> bool {
+    !told.records.is_empty() || told.error.is_some() || told.preferred.is_some()
 }
