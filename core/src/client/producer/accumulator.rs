@@ -156,7 +156,6 @@ impl Accumulator {
         let index = queue.index_of(number)?;
         let batch = queue.batches.remove(index)?;
         queue.sequences.is_broken |= !is_kept && batch.stamp.is_some();
-        queue.sequences.is_known |= is_kept && batch.stamp.is_some();
         self.used_bytes -= batch.reserved_bytes;
         Some(batch)
     }
@@ -243,7 +242,7 @@ impl Queue {
             return true;
         }
         // Before the partition has kept anything, what is stamped behind it was split off it and has never left.
-        let count = if self.sequences.is_known { 1 } else { self.batches.len() };
+        let count = if self.sequences.known_to.is_some() { 1 } else { self.batches.len() };
         self.batches.iter_mut().skip(index).take(count).for_each(|batch| batch.stamp = None);
         self.sequences.is_broken = true;
         false

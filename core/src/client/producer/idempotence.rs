@@ -2,9 +2,10 @@
 //! Java client's `TransactionManager`; its transactions are in `transaction.rs`).
 //!
 //! - A batch keeps its stamp for as long as it may have arrived: sent again, it is the same batch.
-//! - A partition is sent one batch at a time until it has kept one. A leader takes any sequence of a producer that it does not
-//!   know: had it refused the first batch and taken the second, the first could only come behind it. That can still happen
-//!   where a leader has forgotten the producer, as one does that began its log behind the producer's last batch.
+//! - Each leader of a partition is sent one batch at a time until it has kept one. It takes any sequence of a producer that it
+//!   does not know, as one that is new or whose last batch lies before its log: had it refused the first batch and taken the
+//!   second, the first could only come behind it. That is left where a broker forgets the producer unnoticed: by
+//!   `producer.id.expiration.ms`, or between two of its terms.
 //! - From then on batches that were not sent before follow one another without waiting. One that is sent again waits until
 //!   those before it are answered, or it would be refused for the gap.
 //! - No more than four follow one that is unanswered, over whichever connection: the next leader may take them while it is still
@@ -17,7 +18,7 @@
 //!   it would be there twice if that copy came first.
 //! - When epochs run out, another producer id is asked for.
 //!
-//! Differs from the Java client: it does not wait for a partition's first answer, and loses a batch that was overtaken then
+//! Differs from the Java client: it does not wait for a leader's first answer, and loses a batch that was overtaken then
 //! (KAFKA-15591); it gives the next epoch to batches under way too, so that one whose answer is lost may be there twice; and
 //! once it was fenced it sends nothing any more, where this one takes another producer id.
 
@@ -30,6 +31,7 @@ use crate::{
     client::{
         ClientError,
         message::{Answer, Head},
+        metadata::Place,
         turn::Turn,
     },
     config::producer::IDEMPOTENT_IN_FLIGHT_MAX,
@@ -56,8 +58,8 @@ pub(super) struct Sequences {
     stamped: u64,
     /// One is missing for good.
     pub is_broken: bool,
-    /// The partition has kept a batch of this producer id, in whichever epoch, and so refuses what comes behind a gap.
-    pub is_known: bool,
+    /// The leader that last kept a batch of this producer id, in whichever epoch, and so refuses what comes behind a gap.
+    pub known_to: Option<LeaderEpoch>,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -73,14 +75,14 @@ pub(in crate::client) struct Idempotence {
 }
 
 impl Idempotence {
-    /// Makes the batch at `index` ready to be sent to `topic`; `first` is the first sequence of a new producer id. `false`:
+    /// Makes the batch at `index` ready to be sent to `place`; `first` is the first sequence of a new producer id. `false`:
     /// a producer id will be asked for first, or other batches of the partition are to be answered.
     pub(super) fn stamp(
         &mut self,
         sequences: &mut Sequences,
         batches: &mut VecDeque<ProducerBatch>,
         index: usize,
-        (topic, first): (TopicId, Sequence),
+        (place, first): (&Place, Sequence),
         is_transactional: bool,
     ) -> Result<bool, ClientError> {
         if batches[index].stamp.is_some() {
@@ -90,6 +92,7 @@ impl Idempotence {
             self.is_wanted = true;
             return self.refused.clone().map_or(Ok(false), Err);
         };
+        let topic = place.topic_id;
         let is_counted = sequences.counted == Some((identity, topic));
         if is_transactional && is_counted && sequences.is_broken {
             // The next epoch comes with the transaction's end.
@@ -106,11 +109,12 @@ impl Idempotence {
             };
             let next = if identity.epoch == 0 { first } else { 0 };
             let is_same = sequences.counted.is_some_and(|(before, to)| (before.id, to) == (identity.id, topic));
-            let is_known = sequences.is_known && is_same;
-            *sequences = Sequences { counted: Some((identity, topic)), next, stamped: 0, is_broken: false, is_known };
+            let known_to = sequences.known_to.filter(|_| is_same);
+            *sequences = Sequences { counted: Some((identity, topic)), next, stamped: 0, is_broken: false, known_to };
         }
         let oldest = batches.iter().take(index).find(|batch| batch.stamp.is_some());
-        let under_way_max = if sequences.is_known { IDEMPOTENT_IN_FLIGHT_MAX } else { 1 };
+        let is_known = sequences.known_to == Some(place.leader_epoch);
+        let under_way_max = if is_known { IDEMPOTENT_IN_FLIGHT_MAX } else { 1 };
         if oldest.is_some_and(|oldest| sequences.stamped >= oldest.stamped_after + u64::from(under_way_max)) {
             return Ok(false);
         }

@@ -23,7 +23,7 @@ use crate::{
     },
     config::producer::Acks,
     effect::{Address, Frame},
-    ids::{PartitionIndex, TopicId},
+    ids::{LeaderEpoch, PartitionIndex, TopicId},
     time,
     wire::{
         Api,
@@ -45,6 +45,8 @@ pub(super) struct Request {
 pub(super) struct SentBatch {
     pub topic: String,
     pub topic_id: TopicId,
+    /// Of whom it was meant for.
+    pub leader_epoch: LeaderEpoch,
     pub partition: PartitionIndex,
     pub number: u64,
     pub is_stamped: bool,
@@ -143,8 +145,8 @@ impl Producer {
             batch.sealed().iter().for_each(|batch| batch.push_to(&mut records));
             push(&mut topics, next, records);
             let Next { topic, partition, number, place, .. } = next;
-            let (topic, topic_id) = (topic.clone(), place.topic_id);
-            sent.push(SentBatch { topic, topic_id, partition: *partition, number: *number, is_stamped });
+            let (topic, topic_id, leader_epoch) = (topic.clone(), place.topic_id, place.leader_epoch);
+            sent.push(SentBatch { topic, topic_id, leader_epoch, partition: *partition, number: *number, is_stamped });
         }
         let Some(acks) = load.acks else { return };
         self.has_moved = true;
@@ -193,7 +195,7 @@ impl Producer {
             return None;
         }
         if turn.options.producer.is_idempotent && wanted == Acks::All {
-            let to = (place.topic_id, turn.options.first_sequence);
+            let to = (place, turn.options.first_sequence);
             let is_transactional = turn.options.producer.is_transactional();
             match self.idempotence.stamp(&mut queue.sequences, &mut queue.batches, index, to, is_transactional) {
                 Ok(true) => self.transactions.has_sent = true,

@@ -213,6 +213,23 @@ fn the_next_leader_is_not_made_to_forget_a_batch_that_is_under_way_to_the_last()
     assert_eq!(stamps(&stage), [0, 1, 2, 3, 4, 5, 6, 7].map(|sequence| (0, sequence)));
 }
 
+/// It may never have had a batch of this producer, and would take the second before the first.
+#[test]
+fn nothing_follows_to_a_new_leader_until_it_has_kept_a_batch() {
+    let mut stage = Stage::new(Script::default());
+    assert_eq!(produce(&mut stage, "first"), kept(0));
+    stage.script.next(Api::Produce, Reaction::Error(ErrorCode::NotLeaderOrFollower));
+    stage.script.next(Api::Produce, Reaction::Silence);
+    stage.script.new_leader = Some((2, 4));
+    let calls: Vec<CallId> = ["a", "b"].map(|value| ask(&mut stage, value)).into();
+    let [_, _refused, again] = stage.script.heard_of(Api::Produce)[..] else { panic!("b waits") };
+    let again = again.clone();
+    answer(&mut stage, &again);
+    for (offset, call) in (1..).zip(calls) {
+        assert_eq!(first(stage.until_answered(call)), kept(offset));
+    }
+}
+
 #[test]
 fn a_gap_in_the_sequences_begins_the_next_epoch() {
     let mut stage = Stage::new(Script::default());
