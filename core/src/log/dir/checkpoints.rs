@@ -91,9 +91,11 @@ impl LogDir {
     }
 
     pub(super) fn queue_recovery_points(&mut self) {
-        if std::mem::take(&mut self.is_recovery_points_dirty) {
+        if self.is_recovery_points_dirty {
             let bytes = self.offsets_document(&self.durable);
             self.enqueue([WriteOp::Put { file: layout::RECOVERY_POINTS.into(), bytes }], None, false);
+            // Not before: cuts that wait are queued by `enqueue`, and must find the points to be written in front of them.
+            self.is_recovery_points_dirty = false;
             let points = self.durable.clone();
             self.back().points = Some(points);
         }

@@ -106,6 +106,23 @@ fn a_name_is_free_again_only_once_what_had_it_is_gone() {
     assert!(world.next_call().is_none());
 }
 
+/// S1: a crash between the two would leave a log that ends below its recovery point, and its dir would never open again.
+#[test]
+fn a_checkpoint_does_not_let_a_cut_go_before_its_recovery_point() {
+    let id = TopicPartition { topic: TopicId([1; 16]), partition: 0 };
+    let (mut dir, mut world) = new_dir(Disk::default());
+    dir.add_log(id, "a-0".into(), 0, 19);
+    dir.enqueue([append("a-0/x", 0, &[1; 19])], None, true);
+    dir.issue(&mut world.turn());
+    dir.cut_log(id, 14, [("a-0/x".into(), Cut::Bytes(14))]);
+    dir.checkpoint();
+    step(&mut dir, &mut world);
+    let bytes = dir.offsets_document(&SortedMap::from([(id, 14)]));
+    assert_eq!(commit_of(&mut world), (vec![WriteOp::Put { file: layout::RECOVERY_POINTS.into(), bytes }], true));
+    step(&mut dir, &mut world);
+    assert_eq!(commit_of(&mut world), (vec![WriteOp::Truncate { file: "a-0/x".into(), len: 14 }], true));
+}
+
 #[test]
 fn what_is_under_way_of_a_removed_log_says_nothing_of_the_next_one() {
     let id = TopicPartition { topic: TopicId([1; 16]), partition: 0 };
