@@ -64,6 +64,12 @@ impl Fetcher {
         self.changed.insert(id);
     }
 
+    /// Nothing follows this leader any more. A Fetch that is under way stays so: were another one sent behind it, each answer
+    /// from then on would be taken for that to the request after its own.
+    pub fn clear(&mut self) {
+        *self = Self { is_asking: self.is_asking, ..Self::default() };
+    }
+
     /// Its position may be another.
     pub fn touch(&mut self, id: TopicPartition) {
         if self.partitions.contains(&id) {

@@ -88,7 +88,7 @@ impl Partitions {
     /// Nothing that the controller said before counts: what is here is led, and fetched, when it says so anew.
     pub fn withhold(&mut self, dir: &LogDir) {
         self.partitions.values_mut().for_each(|partition| partition.withhold(dir));
-        self.replication.fetchers.clear();
+        self.replication.fetchers.values_mut().for_each(Fetcher::clear);
         self.replication.proposing.clear();
     }
 

@@ -23,6 +23,12 @@ fn follower() -> (Broker, [TopicPartition; 2]) {
     assert!(broker.settle());
     let topic = broker.model.topics[0].id;
     let ids = [0, 1].map(|partition| TopicPartition { topic, partition });
+    register(&mut broker, ids);
+    (broker, ids)
+}
+
+/// It forgets what it was told, and is told whom it follows.
+fn register(broker: &mut Broker, ids: [TopicPartition; 2]) {
     let active = [1, 2].map(|id| (BrokerId(id), 1)).into_iter().collect();
     let peers = Peers { me: BrokerId(1), active, lag_max: Duration::from_secs(30), throttle: ThrottleRates::default() };
     let placement = Placement {
@@ -37,7 +43,6 @@ fn follower() -> (Broker, [TopicPartition; 2]) {
         partitions.set_peers(turn, peers);
         ids.iter().for_each(|id| partitions.follow(turn, dir, *id, &placement));
     });
-    (broker, ids)
 }
 
 fn fetch(broker: &mut Broker) -> Option<ReplicaFetch> {
@@ -65,6 +70,20 @@ fn it_asks_again_once_what_it_got_is_durable() {
     let asked = fetch(&mut broker).expect("a Fetch after the commit");
     assert_eq!((asked.session, asked.session_epoch, &asked.forgotten[..]), (7, 1, &[][..]));
     assert_eq!(asked.named.iter().map(|(id, at)| (*id, at.offset)).collect::<Vec<_>>(), [(first, 3)]);
+}
+
+/// An answer that is taken for another position's may say that the logs part where they do not.
+#[test]
+fn who_registers_anew_waits_for_the_fetch_that_is_under_way_and_takes_nothing_of_it() {
+    let (mut broker, ids) = follower();
+    fetch(&mut broker).expect("a first Fetch");
+    register(&mut broker, ids);
+    assert_eq!(fetch(&mut broker), None);
+    let answer =
+        ReplicaFetched { session: 7, partitions: vec![(ids[0], told(&[batch(3, 10, Timestamp(1))], 0, None))] };
+    broker.turn(|turn, partitions, dir| partitions.on_replicated(turn, dir, LEADER, answer));
+    let asked = fetch(&mut broker).expect("the next Fetch");
+    assert_eq!((asked.session_epoch, asked.named.iter().map(|(_, at)| at.offset).collect()), (0, vec![0, 0]));
 }
 
 /// In the session it would be answered at once, with an error that is about nothing here: each Fetch by the next.
