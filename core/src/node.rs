@@ -45,6 +45,8 @@ pub struct NodeOptions {
     pub cluster_id: Option<String>,
     /// Events that the trace keeps.
     pub trace_kept: u32,
+    /// Once it has stopped it can still be looked at, as its last turn has left it. Else it lets go of its memory.
+    pub is_examined: bool,
     pub network: NetworkLimits,
     pub stages: StageTimes,
     pub dir: DirOptions,
@@ -64,6 +66,7 @@ impl NodeOptions {
             id: BrokerId(1),
             cluster_id: None,
             trace_kept: 10_000,
+            is_examined: false,
             network: NetworkLimits::default(),
             stages: StageTimes::default(),
             dir: DirOptions::default(),
@@ -79,6 +82,7 @@ pub struct Node {
     phase: Phase,
     /// Only a turn changes it.
     deadline: Option<Instant>,
+    is_examined: bool,
     rng: Rng,
     ids: Ids,
     trace: Trace,
@@ -91,6 +95,8 @@ enum Phase {
     Serving(Box<Serving>),
     /// Its broker alone takes turns.
     Stopping(Box<Serving>),
+    /// As `Ended`, of one that is examined.
+    Stopped(Box<Serving>),
     Ended,
 }
 
@@ -98,6 +104,7 @@ impl Node {
     pub fn new(options: NodeOptions) -> Self {
         Self {
             deadline: Some(Instant(0)),
+            is_examined: options.is_examined,
             rng: Rng::new(options.seed),
             ids: Ids::default(),
             trace: Trace::new(options.id, options.trace_kept),
@@ -114,10 +121,10 @@ impl Node {
         self.trace.forget_before(number);
     }
 
-    /// While it serves or stops.
+    /// While it serves or stops, and from then on if it is examined.
     pub fn broker(&self) -> Option<&Broker> {
         match &self.phase {
-            Phase::Serving(serving) | Phase::Stopping(serving) => Some(&serving.broker),
+            Phase::Serving(serving) | Phase::Stopping(serving) | Phase::Stopped(serving) => Some(&serving.broker),
             Phase::New(_) | Phase::Opening(_) | Phase::Ended => None,
         }
     }
@@ -131,15 +138,20 @@ impl Node {
         matches!(self.phase, Phase::Stopping(_))
     }
 
+    /// It is over, and still there to be examined.
+    pub(crate) fn has_stopped(&self) -> bool {
+        matches!(self.phase, Phase::Stopped(_))
+    }
+
     /// While it serves as one of a cluster.
     pub fn cluster(&self) -> Option<&Cluster> {
-        self.last_cluster().filter(|_| !self.is_stopping())
+        self.last_cluster().filter(|_| matches!(self.phase, Phase::Serving(_)))
     }
 
     /// And while it stops: as its last turn as a member has left it.
     pub(crate) fn last_cluster(&self) -> Option<&Cluster> {
         match &self.phase {
-            Phase::Serving(serving) | Phase::Stopping(serving) => serving.cluster.as_deref(),
+            Phase::Serving(serving) | Phase::Stopping(serving) | Phase::Stopped(serving) => serving.cluster.as_deref(),
             _ => None,
         }
     }
@@ -158,7 +170,7 @@ impl Machine for Node {
             Phase::Opening(opening) => opening.on_input(&mut turn, input),
             Phase::Serving(serving) => serving.on_input(&mut turn, input),
             Phase::Stopping(serving) => stop(&mut turn, &mut serving.broker, input),
-            Phase::Ended => {
+            Phase::Stopped(_) | Phase::Ended => {
                 refuse_connection(&mut turn, &input);
                 None
             }
@@ -170,12 +182,19 @@ impl Machine for Node {
                     *phase = Phase::Stopping(serving);
                 }
             }
+            Some(Next::Stopped) => {
+                if let Phase::Serving(serving) | Phase::Stopping(serving) = std::mem::replace(phase, Phase::Ended)
+                    && self.is_examined
+                {
+                    *phase = Phase::Stopped(serving);
+                }
+            }
             None => {}
         }
         self.deadline = match &self.phase {
             Phase::New(_) => Some(Instant(0)),
             Phase::Serving(serving) => serving.next_deadline(now.monotonic),
-            Phase::Opening(_) | Phase::Stopping(_) | Phase::Ended => None,
+            Phase::Opening(_) | Phase::Stopping(_) | Phase::Stopped(_) | Phase::Ended => None,
         };
     }
 
@@ -188,6 +207,7 @@ enum Next {
     Phase(Phase),
     /// The broker stays as it is.
     Stopping,
+    Stopped,
 }
 
 fn begin(turn: &mut Turn<'_>, options: &mut NodeOptions, input: &Input<NodeCall>) -> Option<Next> {
@@ -242,7 +262,7 @@ fn enter_stopped(turn: &mut Turn<'_>, broker: &mut Broker) -> Next {
 fn enter_ended(turn: &mut Turn<'_>) -> Next {
     turn.note(Event::BrokerStopped {});
     turn.effects.push(Effect::Answer(NodeAnswer::Stopped));
-    Next::Phase(Phase::Ended)
+    Next::Stopped
 }
 
 fn enter_failed(turn: &mut Turn<'_>, fatal: Fatal) -> Next {

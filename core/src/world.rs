@@ -287,12 +287,17 @@ impl World {
         if self.director.is_watching() {
             self.watch();
         }
-        self.happenings.take(&self.servers);
-        self.invariants.after_step(self.now, &self.servers);
-        self.servers.iter_mut().for_each(Server::forget_trace);
+        self.examine();
         if self.phase == Phase::Reading || self.phase == Phase::Healing {
             self.converge();
         }
+    }
+
+    /// What the servers have done since they were looked at last.
+    fn examine(&mut self) {
+        self.happenings.take(&self.servers);
+        self.invariants.after_step(self.now, &self.servers);
+        self.servers.iter_mut().for_each(Server::forget_trace);
     }
 
     /// Healed clients come to an end in bounded time (L3, L10), then everything is read back.

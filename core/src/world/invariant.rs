@@ -48,7 +48,8 @@ use crate::{
     error::Fatal,
     ids::{ConnectionId, PartitionIndex, TopicId, TopicPartition},
     log::layout::{self, METADATA_TOPIC},
-    sorted::SortedMap,
+    node::Node,
+    sorted::{SortedMap, SortedSet},
     time::Instant,
     trace::{Event, Traced},
 };
@@ -94,6 +95,8 @@ pub struct Invariants {
     replication: ReplicationGhost,
     letting_go: LettingGo,
     beginnings: Beginnings,
+    /// Partitions that may have taken one producer's batch for a copy of another's.
+    mistaken: SortedSet<TopicPartition>,
     servers: u32,
     groups: GroupGhost,
     transactions: TransactionGhost,
@@ -129,6 +132,7 @@ impl Invariants {
             exchanges: Exchanges::new(swarm),
             letting_go: LettingGo::default(),
             beginnings: Beginnings::default(),
+            mistaken: SortedSet::new(),
             groups: GroupGhost::default(),
             transactions: TransactionGhost::default(),
             memory: SortedMap::new(),
@@ -220,8 +224,9 @@ impl Invariants {
             }
             fresh.for_each(|traced| self.on_event(index, server, traced));
             self.looks += 1;
+            // One that has stopped has closed its connections, and leaves what waited for them as it was.
             if self.looks.is_multiple_of(MEMORY_EVERY)
-                && let Some(broker) = server.node.as_ref().and_then(|node| node.broker())
+                && let Some(broker) = server.node.as_ref().filter(|node| !node.has_stopped()).and_then(Node::broker)
             {
                 let (frame_max, piece_max) = (self.exchanges.frame_max, self.exchanges.piece_max);
                 let result = self.memory.entry(index).or_default().check(broker, frame_max, piece_max);
@@ -278,6 +283,11 @@ impl Invariants {
             }
             _ => self.on_log_event(index, server, traced),
         }
+    }
+
+    /// By name: a topic that was lost as a whole has another id by now, or none.
+    fn is_named(&self, id: TopicPartition, topic: &str) -> bool {
+        self.topics.get(&id.topic).is_some_and(|name| name == topic)
     }
 
     fn ghost(&mut self, index: u32, id: TopicPartition) -> &mut Ghost {

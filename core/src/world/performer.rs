@@ -176,6 +176,8 @@ impl World {
             NodeAnswer::Ready => self.servers[index as usize].is_ready = true,
             NodeAnswer::Recovering { .. } => {}
             NodeAnswer::Stopped => {
+                // It may have committed, and said so, in its last turn.
+                self.examine();
                 let server = &mut self.servers[index as usize];
                 self.invariants.on_ended(server, Loss::Nothing);
                 self.schedule.push(self.now + server.stopping.unwrap_or_default(), Occurrence::Start { server: index });

@@ -173,6 +173,7 @@ impl Server {
             dir: swarm.dir,
             // All of a step is looked at, however much it is; then it is let go.
             trace_kept: u32::MAX,
+            is_examined: true,
             cluster_id: (swarm.voters > 0).then(|| CLUSTER_ID.to_owned()),
             cluster: (swarm.voters > 0).then(|| cluster_options(id, swarm)),
             ..NodeOptions::new(address(id))

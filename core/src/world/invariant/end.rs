@@ -150,10 +150,9 @@ impl Invariants {
     }
 
     fn has_lost(&self, key: Key) -> bool {
-        // By name: a topic that was lost as a whole has another id by now, or none.
         let name = topic_name(key.topic);
-        let is_meant = |lost: TopicPartition| self.topics.get(&lost.topic) == Some(&name);
-        self.replication.losses.has_lost(|lost| lost.partition == key.partition && is_meant(lost))
+        let is_meant = |id: TopicPartition| id.partition == key.partition && self.is_named(id, &name);
+        self.replication.losses.has_lost(is_meant) || self.mistaken.iter().copied().any(is_meant)
     }
 
     /// R1: what was acknowledged has been read once more. L3: `acks=all` succeeds where enough replicas are in sync.

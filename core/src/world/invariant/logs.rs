@@ -11,6 +11,7 @@ use super::{
     producers,
 };
 use crate::{
+    config::topic::TRANSACTIONS_TOPIC,
     controller::Catalog,
     ids::{BrokerId, Offset, RequestId, TopicId, TopicPartition},
     log::Log,
@@ -35,9 +36,7 @@ impl Invariants {
                 self.expect(now, result);
             }
             Event::DuplicateFound { request, topic, partition, offset, .. } => {
-                let id = TopicPartition { topic, partition };
-                let result = self.ghost(index, id).on_duplicate(offset);
-                self.on_kept((index, request), id, (offset, true));
+                let result = self.on_duplicate((index, request), TopicPartition { topic, partition }, offset);
                 self.expect(now, result);
             }
             // The metadata log's watermark is the quorum's (Q6).
@@ -90,6 +89,15 @@ impl Invariants {
             }
             _ => {}
         }
+    }
+
+    fn on_duplicate(&mut self, (index, request): (u32, RequestId), id: TopicPartition, offset: Offset) -> Checked {
+        // A coordinator that has lost the record of an epoch gives it once more, to the next who has that id.
+        if self.replication.losses.has_lost(|lost| self.is_named(lost, TRANSACTIONS_TOPIC)) {
+            self.mistaken.insert(id);
+        }
+        self.on_kept((index, request), id, (offset, true));
+        self.ghost(index, id).on_duplicate(offset)
     }
 
     /// Whoever is elected uncleanly may lack what was committed. So may one whose log is damaged: it cannot tell a write that was
