@@ -30,6 +30,14 @@ test('an offset is at one height on all brokers, though followers have more to s
   expect(new Set(await tab.look<number[]>(tops)).size).toBe(1);
 });
 
+test('the buttons of all brokers are at one height, though the controller’s badge takes a line of its own', async () => {
+  await tab.driver.resize(1100, 720);
+  await tab.has('.member .badge', 'active controller');
+  const tops = `return [...root.querySelectorAll('.member .buttons')].map(buttons => buttons.getBoundingClientRect().top)`;
+  expect(new Set(await tab.look<number[]>(tops)).size).toBe(1);
+  await tab.screenshot('cluster-buttons-level');
+});
+
 test('on a phone, the controller’s badge is one line in Chinese, which has no blank to break at', async () => {
   await tab.driver.resize(360, 780);
   const isOneLine = `const badge = root.querySelector('.member .badge');

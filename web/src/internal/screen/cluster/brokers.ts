@@ -35,12 +35,14 @@ export function brokerBoxes<M extends Member>(
           ${isOut ? html`<span class="badge out" title=${text('cluster.fenced.title')}><span aria-hidden="true">✕</span> ${text('cluster.fenced')}</span>` : nothing}
           ${marks(member)}
         </p>
+<div>
         <div class="buttons">${actions(member)}</div>
         ${
           member.trouble
             ? html`<p class="trouble"><span aria-hidden="true">!</span> ${text('cluster.trouble')} <code>${shownText(member.trouble, 300)}</code></p>`
             : nothing
         }
+</div>
       </li>`;
     })}
     </ul>
