@@ -59,6 +59,22 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
     expect(found).toEqual({ kinds: 'bigint', missing: 0, had: 41, committed: 40 });
   });
 
+  test('who seeks while its first Fetch waits learns all the same that an empty partition is read to its end', async () => {
+    const lag = await tab.look(`${OPEN}
+      const consumer = kafka.consumer();
+      const place = { topic: 't', partition: 0 };
+      const read = async () => (await consumer.assignment())[0];
+      await consumer.assign([place]);
+      while ((await read()).position === null) await rest(1);
+      await consumer.seek({ ...place, offset: 'earliest' });
+      for (let looks = 0; looks < 200 && (await read()).lag === null; looks++) await rest(100);
+      const { lag } = await read();
+      await consumer.disconnect();
+      await cluster.stop();
+      return String(lag);`);
+    expect(lag).toBe('0');
+  });
+
   test('what a loop breaks off at comes again, and whoever waits can be called off', async () => {
     const found = await tab.look(`${OPEN}
       await producer.send({ topic: 't', messages: ['a', 'b', 'c'].map(value => ({ value, partition: 0 })) });

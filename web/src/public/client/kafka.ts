@@ -31,7 +31,7 @@ export class Kafka {
     return new Producer(this.#clients, this.#clientId, options);
   }
 
-  consumer(options: ConsumerOptions): Consumer {
+  consumer(options: ConsumerOptions = {}): Consumer {
     return new Consumer(this.#clients, this.#clientId, options);
   }
 
