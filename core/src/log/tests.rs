@@ -2,7 +2,7 @@
 
 pub(crate) mod check;
 pub(crate) mod disk;
-mod follower;
+pub(super) mod follower;
 mod mending;
 mod reading;
 mod truncate;

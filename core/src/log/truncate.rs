@@ -80,11 +80,15 @@ impl Truncation {
             now,
         };
         if !log.producers.is_empty() {
-            // What came after an older one is not all there any more.
-            let serves = |offset: &Offset| (log.segment_of(0).base_offset()..=to).contains(offset);
-            truncation.snapshots = Some(log.snapshots.iter().copied().filter(serves).collect());
+            truncation.look_for_snapshots(log);
         }
         Some(truncation)
+    }
+
+    fn look_for_snapshots(&mut self, log: &Log) {
+        // What came after an older one is not all there any more.
+        let serves = |offset: &Offset| (log.segment_of(0).base_offset()..=self.to).contains(offset);
+        self.snapshots = Some(log.snapshots.iter().copied().filter(serves).collect());
     }
 
     /// Reads on as far as memory has it.
@@ -105,6 +109,12 @@ impl Truncation {
                 Read::Hot(frame) if frame.is_empty() => self.to = self.next,
                 Read::Hot(frame) => self.take(frame)?,
             }
+        }
+        if self.producers_from > self.to && !self.producers.is_empty() {
+            // Compaction has put one batch in the place of many, and the cut goes before it: the snapshot is of the middle of it.
+            (self.producers, self.segment_from) = (self.producers.emptied(), self.to);
+            self.look_for_snapshots(log);
+            return self.needs(log, bytes_max);
         }
         Ok(TruncationNeeds::Nothing)
     }

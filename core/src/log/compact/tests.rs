@@ -13,6 +13,7 @@ use crate::{
         aborted::AbortedTransaction,
         tests::{
             check::{assert_epochs_are_the_batches, assert_indexes_are_fresh, read_from},
+            follower::truncate,
             world::{Fault, World},
         },
     },
@@ -355,6 +356,21 @@ fn nothing_is_touched_that_may_still_be_aborted() {
     );
     (0..9).for_each(|_| _ = broker.put(&[("a", Some("a value that fills segments"))], None));
     assert_eq!(broker.compact(), None);
+}
+
+/// S5: no producer is known by a batch beyond the log's end.
+#[test]
+fn a_cut_within_what_holds_the_place_of_others_goes_by_no_snapshot_from_within_it() {
+    let mut broker = Broker::new();
+    broker.put(&[("kept", Some("v"))], stamp(7, 0));
+    broker.put(&[("a", Some("v"))], stamp(8, 0));
+    broker.log.checkpoint(&mut broker.dir);
+    (1..20).for_each(|sequence| _ = broker.put(&[("a", Some("v"))], stamp(8, sequence)));
+    broker.compact().unwrap();
+    assert_eq!(truncate(&mut broker.world, &mut broker.dir, &mut broker.log, 2), 1);
+    assert_eq!(broker.log.producers.iter().map(|(id, _)| id).collect::<Vec<_>>(), [7]);
+    assert!(broker.settle());
+    broker.assert_whole();
 }
 
 #[test]

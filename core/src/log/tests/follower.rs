@@ -129,22 +129,8 @@ impl Follower {
         }
     }
 
-    /// Reads from the disk what the cut needs, then cuts.
     pub fn truncate(&mut self, to: Offset) -> Offset {
-        let mut truncation = Truncation::begin(&self.log, to, self.world.now.wall).expect("nothing is pending");
-        loop {
-            match truncation.needs(&self.log, 3_000).unwrap() {
-                TruncationNeeds::Batches(range) => {
-                    let bytes = self.world.disk.load(&range.file, range.at, range.len).unwrap();
-                    truncation.on_batches(&range, bytes).unwrap();
-                }
-                TruncationNeeds::Document(file) => truncation.on_document(&self.log, self.world.disk.file(&file)),
-                TruncationNeeds::Nothing => break,
-            }
-        }
-        let turn = &mut self.world.turn();
-        let end = self.log.truncate(turn, &mut self.dir, truncation);
-        self.dir.issue(turn);
+        let end = truncate(&mut self.world, &mut self.dir, &mut self.log, to);
         self.batches.retain(|batch| batch.header().last_offset() < end);
         end
     }
@@ -152,6 +138,25 @@ impl Follower {
     pub fn assert_holds_what_it_was_given(&self) {
         assert_holds(&self.log, &self.world.disk, &self.batches);
     }
+}
+
+/// Reads from the disk what the cut needs, then cuts.
+pub(in crate::log) fn truncate(world: &mut World, dir: &mut LogDir, log: &mut Log, to: Offset) -> Offset {
+    let mut truncation = Truncation::begin(log, to, world.now.wall).expect("nothing is pending");
+    loop {
+        match truncation.needs(log, 3_000).unwrap() {
+            TruncationNeeds::Batches(range) => {
+                let bytes = world.disk.load(&range.file, range.at, range.len).unwrap();
+                truncation.on_batches(&range, bytes).unwrap();
+            }
+            TruncationNeeds::Document(file) => truncation.on_document(log, world.disk.file(&file)),
+            TruncationNeeds::Nothing => break,
+        }
+    }
+    let turn = &mut world.turn();
+    let end = log.truncate(turn, dir, truncation);
+    dir.issue(turn);
+    end
 }
 
 pub(super) fn assert_holds(log: &Log, disk: &Disk, batches: &[Batch]) {
