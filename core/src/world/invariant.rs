@@ -266,7 +266,10 @@ impl Invariants {
             }
             // Before anything else happens to its logs.
             Event::BrokerStarted {} => self.on_opened(now, server),
-            Event::RequestReceived { .. } => self.messages += 1,
+            Event::RequestReceived { connection, correlation, .. } => {
+                self.messages += 1;
+                self.letting_go.on_read(index, (connection, correlation));
+            }
             Event::TopicCreated { topic, .. } => {
                 let found = server.node.as_ref().and_then(|node| node.topics()?.catalog.topic(topic));
                 self.topics.extend(found.map(|found| (topic, found.name.clone())));

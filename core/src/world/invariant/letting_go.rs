@@ -33,12 +33,15 @@ struct Asked {
     topic: String,
     partition: PartitionIndex,
     below: Offset,
+    /// The server that has it in hand. Until then it may wait for long behind another on its connection, and gives no right.
+    read_by: Option<u32>,
     /// In this step, whose events are still to be looked at.
     is_answered: bool,
 }
 
 /// A replica whose log begins at `to` from `now` on, by its broker's clock.
 pub(super) struct Move<'a> {
+    pub server: u32,
     pub id: TopicPartition,
     pub topic: &'a str,
     pub config: &'a TopicConfig,
@@ -63,9 +66,15 @@ impl LettingGo {
                 topic: topic.name.to_string(),
                 partition: asked.partition_index,
                 below: asked.offset,
+                read_by: None,
                 is_answered: false,
             }));
         }
+    }
+
+    /// A broker has taken a request off its connection.
+    pub fn on_read(&mut self, server: u32, request: (ConnectionId, i32)) {
+        self.asked.iter_mut().filter(|asked| asked.request == request).for_each(|asked| asked.read_by = Some(server));
     }
 
     /// A broker writes a frame, with its length.
@@ -102,8 +111,9 @@ impl LettingGo {
     }
 
     fn take_request(&mut self, moved: &Move<'_>, below: Offset) -> bool {
-        let meant = (moved.topic, moved.id.partition, below);
-        let at = self.asked.iter().position(|asked| (asked.topic.as_str(), asked.partition, asked.below) == meant);
+        let meant = (Some(moved.server), moved.topic, moved.id.partition, below);
+        let is_meant = |asked: &Asked| (asked.read_by, asked.topic.as_str(), asked.partition, asked.below) == meant;
+        let at = self.asked.iter().position(is_meant);
         at.map(|at| self.asked.remove(at)).is_some()
     }
 }

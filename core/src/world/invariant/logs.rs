@@ -149,7 +149,15 @@ impl Invariants {
             return Ok(());
         };
         let (high_watermark, now) = (ghost.high_watermark(), server.clock.now(now).wall);
-        let moved = Move { id, topic: &topic.name, config: partition.config(), to, high_watermark, now };
+        let moved = Move {
+            server: index_of(server),
+            id,
+            topic: &topic.name,
+            config: partition.config(),
+            to,
+            high_watermark,
+            now,
+        };
         self.letting_go.on_move(&moved, ghost.batches())
     }
 

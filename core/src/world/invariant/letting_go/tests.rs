@@ -28,11 +28,17 @@ fn batches() -> Vec<Kept> {
 fn may_move(check: &mut LettingGo, to: Offset, (millis, bytes): (Option<u64>, Option<u64>)) -> bool {
     let config = TopicConfig { retention: Limit(millis), retention_bytes: Limit(bytes), ..TopicConfig::default() };
     let id = TopicPartition { topic: TopicId([7; 16]), partition: 0 };
-    let moved = Move { id, topic: "t", config: &config, to, high_watermark: 4, now: Timestamp(400) };
+    let moved = Move { server: 0, id, topic: "t", config: &config, to, high_watermark: 4, now: Timestamp(400) };
     check.on_move(&moved, batches().iter()).is_ok()
 }
 
 fn asked_to_delete(below: Offset) -> LettingGo {
+    let mut check = sent(below);
+    check.on_read(0, (CONNECTION, CORRELATION));
+    check
+}
+
+fn sent(below: Offset) -> LettingGo {
     let (mut request, mut topic, mut partition) =
         (DeleteRecordsRequest::default(), DeleteRecordsTopic::default(), DeleteRecordsPartition::default());
     partition.offset = below;
@@ -66,6 +72,14 @@ fn a_request_allows_what_it_asks_for_and_other_replicas_may_follow() {
         let mut check = asked_to_delete(below);
         assert!(may_move(&mut check, to, (None, None)) && may_move(&mut check, to, (None, None)));
     }
+}
+
+#[test]
+fn a_request_allows_nothing_before_it_is_read_nor_to_another_broker() {
+    let mut check = sent(ALL);
+    assert!(!may_move(&mut check.clone(), 4, (None, None)));
+    check.on_read(1, (CONNECTION, CORRELATION));
+    assert!(!may_move(&mut check, 4, (None, None)));
 }
 
 #[test]
