@@ -28,7 +28,7 @@ use ottla_core::{
 use ottla_js::error::Refusal;
 use wasm_bindgen_futures::spawn_local;
 
-pub use answer::{Committed, Figures, LogStanding, Question, Told, Troubles, word};
+pub use answer::{Committed, Decided, Figures, LogStanding, Question, Told, Troubles, word};
 pub use indexes::Indexes;
 
 use crate::{channel::ChannelTransport, clock::PageClock, held::Held, storage::PageStorage, world::World};

@@ -19,6 +19,7 @@ mod process;
 mod reserve;
 pub mod room;
 mod seat;
+mod topics;
 mod view;
 
 use std::{

@@ -14,7 +14,7 @@ use wasm_bindgen::JsValue;
 pub use groups::{GroupView, groups};
 pub use pairs::Pairs;
 pub use pipeline::pipeline;
-pub use question::{alter_configs, create_topic, fetch, offset_at, produce, send};
+pub use question::{alter_configs, fetch, new_topic, offset_at, produce, send};
 pub use reply::{config_entry, fetched, found_offset, produced, sent};
 
 fn date(at: Timestamp) -> JsValue {

@@ -50,6 +50,10 @@ pub enum Question {
     },
     /// The newest records of the metadata log as it has it; none of a broker on its own.
     Metadata,
+    /// `Decided`. Nothing from a broker on its own, nor from one that has not caught up since it started.
+    Decided {
+        topic: String,
+    },
     /// `Committed`.
     Committed,
     /// Answered once it serves clients.
@@ -125,6 +129,15 @@ impl Figures {
     }
 }
 
+/// What a broker has heard from the metadata quorum.
+#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
+pub struct Decided {
+    /// Of the quorum.
+    pub epoch: i32,
+    pub metadata_end: Offset,
+    pub has_topic: bool,
+}
+
 /// One log, under the ids of its topic and partition.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct LogStanding {
@@ -161,6 +174,7 @@ impl Broker {
                 Question::Logs => to_js(&logs(&broker.look())),
                 Question::Trace { before, after } => events::pull(broker.look().trace(), before, after),
                 Question::Metadata => broker.metadata().await?,
+                Question::Decided { topic } => to_js(&broker.decided(&topic)),
                 Question::Committed => to_js(&Committed::of(&broker.look())),
                 Question::Ready => broker.ready().await.map(|()| JsValue::UNDEFINED)?,
                 Question::Settled => broker.settled().await.into(),
@@ -216,6 +230,16 @@ impl Broker {
             metadata_end: node.cluster().map_or(0, |cluster| cluster.image_end()),
             wasm_bytes: memory::bytes() as f64,
         }
+    }
+
+    fn decided(&self, topic: &str) -> Option<Decided> {
+        let node = self.look();
+        let cluster = node.cluster().filter(|_| matches!(self.ready.peek(), Some(Ok(Ok(())))))?;
+        Some(Decided {
+            epoch: cluster.log().standing().epoch,
+            metadata_end: cluster.image_end(),
+            has_topic: cluster.image().topic_named(topic).is_some(),
+        })
     }
 
     fn suffer(&self, troubles: Troubles) {

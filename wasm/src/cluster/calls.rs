@@ -4,11 +4,11 @@
 
 use std::time::Duration;
 
-use futures::future::{join, join_all};
+use futures::future::join_all;
 use gloo_timers::future::sleep;
 use ottla_core::{
     client::{
-        ClientError, Question, Reply,
+        Question, Reply,
         question::{ConfigResource, OffsetAt},
     },
     error::ErrorCode,
@@ -29,38 +29,6 @@ const STORAGE_MAY_SAY_MORE: [&str; 4] =
     ["KAFKA_STORAGE_ERROR", "LEADER_NOT_AVAILABLE", "NOT_LEADER_OR_FOLLOWER", "REQUEST_TIMED_OUT"];
 
 impl Cluster {
-    pub async fn create_topic(&self, topic: JsValue) -> Told {
-        self.check_writable()?;
-        match self.ask(convert::create_topic(topic)?, None).await? {
-            Reply::CreateTopics(created) => {
-                self.each_done(created.into_iter().map(|created| created.map(|_| ()))).await
-            }
-            _ => Err(unexpected()),
-        }
-    }
-
-    pub async fn delete_topic(&self, name: String) -> Told {
-        self.check_writable()?;
-        let delete = async || match self.ask(Question::DeleteTopics { topics: vec![name.clone()] }, None).await? {
-            Reply::DeleteTopics(deleted) => self.each_done(deleted).await,
-            _ => Err(unexpected()),
-        };
-        let (deleted, has_made_room) = match self.needs_room_of(&name).await {
-            false => return delete().await,
-            // A broker on its own does not start without the logs that its catalog names.
-            true if self.brokers() == 1 => (Ok(delete().await?), self.make_room_of(&name).await),
-            true => join(delete(), self.make_room_of(&name)).await,
-        };
-        if !has_made_room? || deleted.is_ok() {
-            return deleted;
-        }
-        match delete().await {
-            // The first try came through after all.
-            Err(why) if why.code == "UNKNOWN_TOPIC_OR_PARTITION" => Ok(JsValue::UNDEFINED),
-            deleted => deleted,
-        }
-    }
-
     pub async fn topics(&self) -> Told {
         match self.ask(Question::Metadata { topics: None, create: false }, None).await? {
             Reply::Metadata(metadata) => self.topics_of(metadata).await,
@@ -141,23 +109,12 @@ impl Cluster {
         }
     }
 
-    async fn each_done(&self, results: impl IntoIterator<Item = Result<(), ClientError>>) -> Told {
-        let all: Result<(), ClientError> = results.into_iter().collect();
-        match all {
-            Ok(()) => {
-                self.known_to_all().await;
-                Ok(JsValue::UNDEFINED)
-            }
-            Err(why) => Err(self.in_words_of_storage(why.into()).await),
-        }
-    }
-
     /// Waits until every broker that runs knows what any of them knows now. Not for long: one may be paused, or hear nobody.
-    async fn known_to_all(&self) {
+    pub(super) async fn known_to_all(&self) {
         let mut target = None;
         for _ in 0..LOOKS_MAX {
             let seats = self.0.seats().unwrap_or_default();
-            let running = seats.iter().filter(|seat| seat.is_running() && !seat.troubles.get().is_paused);
+            let running = seats.iter().filter(|seat| seat.is_awake());
             let ends = join_all(running.map(|seat| async { seat.figures().await.metadata_end })).await;
             let target = *target.get_or_insert(ends.iter().copied().max().unwrap_or_default());
             if ends.iter().all(|end| *end >= target) {
@@ -169,7 +126,7 @@ impl Cluster {
 
     /// Metadata gives the partitions of a log dir that is offline no leader, as Kafka does, and a produce waits for one
     /// until its time is over. Here the dirs are at hand, and say what it is that the leader waits for.
-    async fn in_words_of_storage(&self, refusal: Refusal) -> Refusal {
+    pub(super) async fn in_words_of_storage(&self, refusal: Refusal) -> Refusal {
         if !STORAGE_MAY_SAY_MORE.contains(&refusal.code) {
             return refusal;
         }
@@ -187,7 +144,7 @@ impl Cluster {
         refusal
     }
 
-    fn check_writable(&self) -> Result<(), Refusal> {
+    pub(super) fn check_writable(&self) -> Result<(), Refusal> {
         match self.is_read_only() {
             true => Err(Refusal::new("read-only", "this is a snapshot, which nothing can be written to")),
             false => Ok(()),
@@ -196,6 +153,6 @@ impl Cluster {
 }
 
 /// The client answers each question with the answer of its name.
-fn unexpected() -> Refusal {
+pub(super) fn unexpected() -> Refusal {
     Refusal::kafka(ErrorCode::UnknownServerError, Some("an answer to something else".to_owned()))
 }

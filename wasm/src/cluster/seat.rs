@@ -67,6 +67,11 @@ impl Seat {
         self.process.borrow().as_ref().is_some_and(Process::is_running)
     }
 
+    /// It runs, and is not paused.
+    pub fn is_awake(&self) -> bool {
+        self.is_running() && !self.troubles.get().is_paused
+    }
+
     pub fn ask(&self, question: Question) -> impl Future<Output = Told> + use<> {
         let answer = self.process.borrow().as_ref().map(|process| process.ask(question));
         async move { answer.ok_or_else(Refusal::closed)?.await }

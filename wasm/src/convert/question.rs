@@ -26,11 +26,10 @@ struct JsTopic {
     configs: Option<Pairs<String>>,
 }
 
-pub fn create_topic(topic: JsValue) -> Result<Question, Refusal> {
+pub fn new_topic(topic: JsValue) -> Result<NewTopic, Refusal> {
     let JsTopic { name, partitions, replication_factor, configs } = from_js(topic)?;
     let configs = configs.unwrap_or_default().0;
-    let topic = NewTopic { name, partitions, replication_factor, assignments: Vec::new(), configs };
-    Ok(Question::CreateTopics { topics: vec![topic], validate_only: false })
+    Ok(NewTopic { name, partitions, replication_factor, assignments: Vec::new(), configs })
 }
 
 pub fn alter_configs(topic: String, edits: JsValue) -> Result<Question, Refusal> {

@@ -4,7 +4,7 @@ mod page;
 
 use futures::future::{join, join3};
 use ottla_wasm::{
-    cluster::{Cluster, Open, StartOptions, StorageKind, all_database_names, delete_all},
+    cluster::{Cluster, Open, StartOptions, StorageKind, Told, all_database_names, delete_all},
     idb::{Durability, IdbStorage},
 };
 use page::*;
@@ -273,5 +273,42 @@ async fn a_cluster_goes_on_without_its_controller() {
         topics.map(|topic| text(&get(&get(topic, "fields"), "name"))).collect::<Vec<_>>(),
         ["before", "meanwhile"]
     );
+    cluster.stop().await;
+}
+
+/// Kills the controller once the others have a record of that name, and before they can tell it so. Starts it again behind the call.
+async fn with_its_answer_lost(cluster: &Cluster, record: &str, call: impl Future<Output = Told>) -> Told {
+    until("a controller", async || leader(cluster).await.is_some()).await;
+    let controller = leader(cluster).await.expect("it was waited for");
+    let others = [controller % 3 + 1, (controller + 1) % 3 + 1];
+    let slow_down = async |millis: u32| {
+        for other in others {
+            cluster.trouble(other, json(&format!(r#"{{"diskDelayMs":{millis}}}"#))).await.expect("a disk");
+        }
+    };
+    let kill = async {
+        for other in others {
+            let records = async || each(&cluster.metadata(other).await.expect("records"));
+            until(record, async || records().await.iter().any(|found| text(&get(found, "name")) == record)).await;
+        }
+        cluster.kill_broker(controller).expect("it runs");
+        slow_down(0).await;
+    };
+    slow_down(300).await;
+    let (told, ()) = join(call, kill).await;
+    cluster.start_broker(controller).await.expect("it starts");
+    told
+}
+
+#[wasm_bindgen_test]
+async fn a_change_that_is_asked_again_is_not_refused_for_what_it_did_itself() {
+    let cluster = start(&fresh("asked-again").await).await;
+    let create = || cluster.create_topic(json(r#"{"name":"t"}"#));
+    let delete = || cluster.delete_topic("t".to_owned());
+    with_its_answer_lost(&cluster, "TopicRecord", create()).await.expect("it was not there");
+    assert_eq!(refused(with_its_answer_lost(&cluster, "TopicRecord", create()).await), "TOPIC_ALREADY_EXISTS");
+    with_its_answer_lost(&cluster, "RemoveTopicRecord", delete()).await.expect("it was there");
+    let again = with_its_answer_lost(&cluster, "RemoveTopicRecord", delete()).await;
+    assert_eq!(refused(again), "UNKNOWN_TOPIC_OR_PARTITION");
     cluster.stop().await;
 }

@@ -117,7 +117,10 @@ export class Cluster implements AsyncDisposable {
     return (await this.#engine.call('deleteRecords', [topic, partition, before])) as bigint;
   }
 
-  /** The records are kept, or refused, as one batch. */
+  /**
+   * The records are kept, or refused, as one batch. After a time-out, an abort or KAFKA_STORAGE_ERROR it is unknown which, as in
+   * Kafka: a batch that was under way may still be read later.
+   */
   async produce({ signal, ...batch }: ProduceRequest): Promise<Produced> {
     return (await this.#engine.call('produce', [batch], { signal })) as Produced;
   }

@@ -96,10 +96,13 @@ describe.each(BROWSERS)('in %s', (browserName, startBrowser) => {
     await inPage(fill);
     await showRecords('t');
     await order({ arm: ['quota', 1] });
-    await produceInForm('no room');
+    await produceInForm('room runs out');
     await isFitForAll('no-space', '.banner.alarm', ['no room is left', '存储空间已满']);
-    // Who found no room is told so in the end, and what was refused is not there later. What is stored is still read.
+    // Who found no room is told so in the end, and who comes later at once. What is stored is still read.
     await tab.has('.produce .failure', 'KAFKA_STORAGE_ERROR');
+    expect(await tab.text('.produce .failure')).toContain('Not confirmed');
+    const late = `return refusal(first.produce({ topic: 't', partition: 0, records: [{ value: 'no room' }] }))`;
+    expect(await inPage(late)).toBe('KAFKA_STORAGE_ERROR');
     await tab.driver.resize(1280, 900);
     await tab.has('.record-table td');
     await tab.show('topics');
@@ -115,8 +118,20 @@ describe.each(BROWSERS)('in %s', (browserName, startBrowser) => {
       const all = [];
       for (const partition of [0, 1, 2]) all.push(...await values(first, 't', partition));
       return all.filter(value => value.includes('room'));`);
-    expect(kept).toEqual(['there is room']);
+    // R11: what was under way may have reached a replica. What was turned away was never sent.
+    expect([['there is room'], ['room runs out', 'there is room']]).toContainEqual(kept);
     expect(tab.errors).toEqual([]);
+  });
+
+  test('W01: a topic that is deleted while the quorum has no room is told as deleted', async () => {
+    await inPage(fill);
+    await order({ arm: ['quota', 1] });
+    const told = await inPage(`
+      const sent = await refusal(send(first, 0, 1));
+      // Long enough for the controller to give up, and not for the brokers to find room again.
+      await rest(1500);
+      return [sent, await refusal(first.deleteTopic('old'))];`);
+    expect(told).toEqual(['KAFKA_STORAGE_ERROR', 'nothing']);
   });
 
   // W02, I4.

@@ -18,7 +18,7 @@ const LOAD = `${PRELUDE}
   const startLoad = ${startLoad};
   /** The tests share one browser, and so what it keeps. */
   const newTopic = async () => {
-    await refusal(first.deleteTopic('t'));
+    if ((await first.topics()).some(({ name }) => name === 't')) await first.deleteTopic('t');
     await first.createTopic({ name: 't', partitions: 3 });
   };`;
 
