@@ -71,6 +71,9 @@ pub struct ClusterOptions {
 }
 
 impl ClusterOptions {
+    /// Kafka's default.
+    pub const IDLE_INTERVAL: Duration = Duration::from_millis(500);
+
     /// A broker and, if it is among the voters, a controller, with Kafka's defaults.
     pub fn new(voters: SortedMap<BrokerId, Address>, address: Address) -> Self {
         Self {
@@ -81,7 +84,7 @@ impl ClusterOptions {
             quorum: QuorumOptions::default(),
             registration: RegistrationOptions::default(),
             ids_are_locked: false,
-            idle_interval: Duration::from_millis(500),
+            idle_interval: Self::IDLE_INTERVAL,
             kraft_version_max: KRAFT_VERSIONS.max_supported_version,
             snapshot_bytes: BYTES_BETWEEN,
         }
@@ -168,6 +171,13 @@ impl Cluster {
     /// Offset after the last record that `image` has.
     pub fn image_end(&self) -> Offset {
         self.controller.image_end()
+    }
+
+    /// Up to where the metadata log is followed: `image_end`, and beyond it the quorum's own records, which change no image.
+    ///
+    /// This is what members are compared by. After an election such a record is the last one, for as long as nothing is decided.
+    pub fn followed_end(&self) -> Offset {
+        self.image_end().max(self.progress.end())
     }
 
     /// Whether decisions are made here.

@@ -154,8 +154,12 @@ fn cluster_options(id: BrokerId, swarm: &Swarm) -> ClusterOptions {
     // A world's minute holds many snapshots.
     let options = ClusterOptions::new(voters.collect(), peer_address(id));
     let is_old = Rng::new(swarm.seed ^ OLDER ^ id.0 as u64).below(4) == 0;
-    let mut options =
-        ClusterOptions { snapshot_bytes: SNAPSHOT_BYTES, kraft_version_max: i16::from(!is_old), ..options };
+    let mut options = ClusterOptions {
+        snapshot_bytes: SNAPSHOT_BYTES,
+        kraft_version_max: i16::from(!is_old),
+        ids_are_locked: swarm.ids_are_locked,
+        ..options
+    };
     swarm.cluster.apply(&mut options);
     options
 }

@@ -56,6 +56,8 @@ pub struct Swarm {
     /// Brokers stand in so many places, and so do the members of a group. 0: nowhere.
     pub racks: u32,
     pub cluster: ClusterTimes,
+    /// As in a page: who registers takes the place of its last run at once.
+    pub ids_are_locked: bool,
     pub visitors: u32,
     /// The first so many of them are members of a group too.
     pub members: u32,
@@ -115,6 +117,8 @@ pub struct ClusterTimes {
     pub request_timeout: Duration,
     pub session_timeout: Duration,
     pub heartbeat_interval: Duration,
+    /// Between two records that say nothing. Where it is short, nobody notices who waits for just any record.
+    pub idle_interval: Duration,
 }
 
 impl Default for ClusterTimes {
@@ -126,6 +130,7 @@ impl Default for ClusterTimes {
             request_timeout: quorum.request_timeout,
             session_timeout: Duration::from_millis(config.broker_session_timeout.into()),
             heartbeat_interval: Duration::from_millis(config.broker_heartbeat_interval.into()),
+            idle_interval: ClusterOptions::IDLE_INTERVAL,
         }
     }
 }
@@ -142,6 +147,7 @@ impl ClusterTimes {
             request_timeout: millis(300 + 4 * round, 1_500),
             session_timeout: millis(1_500 + 8 * round, 7_000),
             heartbeat_interval: millis(200, 800),
+            idle_interval: ClusterOptions::IDLE_INTERVAL,
         }
     }
 
@@ -156,6 +162,7 @@ impl ClusterTimes {
             fetch_wait,
         };
         options.registration.request_timeout = self.request_timeout;
+        options.idle_interval = self.idle_interval;
     }
 
     /// Those of them that are configs of a broker.
@@ -181,6 +188,7 @@ impl Swarm {
             voters: 0,
             racks: 0,
             cluster: ClusterTimes::default(),
+            ids_are_locked: false,
             visitors: 1,
             members: 0,
             migrants: 0,
@@ -238,6 +246,7 @@ impl Swarm {
             voters: 0,
             racks: 0,
             cluster: ClusterTimes::default(),
+            ids_are_locked: false,
             // Where everybody waits long for each answer, more of them make as many requests.
             visitors: 2 + rng.below(3) as u32 + if slow { 3 } else { 0 },
             members: 0,

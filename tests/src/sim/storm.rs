@@ -133,6 +133,9 @@ impl Storm {
             self.draw("session.timeout", &["700ms", "1s"]);
             self.say("heartbeat.interval", "150ms");
         }
+        // What a page sets otherwise than Kafka does.
+        self.rarely(3, "idle.interval", &["3600s"]);
+        self.rarely(3, "ids", &["locked"]);
         self.rarely(4, "config unclean.leader.election.enable=", &[true]);
         self.rarely(2, "config leader.replication.throttled.rate=", &["50000..200000"]);
         self.rarely(2, "config follower.replication.throttled.rate=", &["50000..200000"]);

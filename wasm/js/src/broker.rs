@@ -72,7 +72,7 @@ pub fn quorum(node: &Node) -> Option<JsQuorum> {
         log_start: offset(log.log().log_start_offset()),
         log_end: offset(log.log().log_end_offset()),
         high_watermark: offset(log.high_watermark()),
-        followed: offset(cluster.image_end()),
+        followed: offset(cluster.followed_end()),
         is_controller: cluster.is_controller(),
         life: cluster.life().map_or("controller", Life::name),
         registered: registered(cluster),

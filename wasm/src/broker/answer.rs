@@ -227,7 +227,7 @@ impl Broker {
             hot_bytes: dir.map_or(0, LogDir::hot_bytes) as f64,
             events: node.trace().next() as f64,
             stored_bytes: self.storage().used() as f64,
-            metadata_end: node.cluster().map_or(0, |cluster| cluster.image_end()),
+            metadata_end: node.cluster().map_or(0, |cluster| cluster.followed_end()),
             wasm_bytes: memory::bytes() as f64,
         }
     }
@@ -237,7 +237,7 @@ impl Broker {
         let cluster = node.cluster().filter(|_| matches!(self.ready.peek(), Some(Ok(Ok(())))))?;
         Some(Decided {
             epoch: cluster.log().standing().epoch,
-            metadata_end: cluster.image_end(),
+            metadata_end: cluster.followed_end(),
             has_topic: cluster.image().topic_named(topic).is_some(),
         })
     }

@@ -34,7 +34,7 @@ impl Cluster {
             Saying::Heartbeat { broker_epoch, want_fence, want_shut_down } => Errand::Heartbeat(Heartbeat {
                 broker: self.log.me().id,
                 epoch: broker_epoch,
-                metadata_offset: self.controller.image_end() - 1,
+                metadata_offset: self.followed_end() - 1,
                 wants_fence: want_fence,
                 wants_shutdown: want_shut_down,
                 offline_directories: Vec::new(),

@@ -5,6 +5,7 @@ use bytes::Bytes;
 use super::Cluster;
 use crate::{
     broker::Broker,
+    ids::Offset,
     quorum::{CommittedBatch, LogPosition, SnapshotRefused},
     record::internal::metadata::MetadataRecord,
     time::Timestamp,
@@ -25,6 +26,10 @@ pub(super) struct Progress {
 }
 
 impl Progress {
+    pub fn end(&self) -> Offset {
+        self.end.offset
+    }
+
     pub fn on_batch(&mut self, batch: &CommittedBatch) {
         (self.end, self.timestamp) = (batch.end, batch.timestamp);
         self.bytes += batch.records.iter().map(|record| record.len() as u64).sum::<u64>();
@@ -39,7 +44,7 @@ impl Progress {
 impl Cluster {
     /// Writes a snapshot where enough was committed since the last one.
     pub(super) fn keep_snapshot(&mut self, turn: &mut Turn<'_>, broker: &mut Broker) {
-        let end = self.progress.end.offset;
+        let end = self.progress.end();
         // Q9: a controller that decides has its records before they are read back, which may take a load.
         let is_whole = self.incoming.is_none() && self.log.told_end() == end && self.controller.image_end() <= end;
         let is_due = self.progress.bytes >= self.options.snapshot_bytes && self.controller.pending() == 0;

@@ -329,7 +329,7 @@ pub(super) fn check_settled(servers: &[Server], target: Offset) -> Checked {
         let told = clusters.iter().map(|cluster| {
             let log = cluster.log();
             let (standing, life) = (log.standing(), cluster.life());
-            let end = cluster.image_end();
+            let end = cluster.followed_end();
             format!("{}: {standing:?} {life:?} image {end} of {}", log.me().id, log.high_watermark())
         });
         told.collect::<Vec<String>>().join("; ")
@@ -341,8 +341,9 @@ pub(super) fn check_settled(servers: &[Server], target: Offset) -> Checked {
     if clusters.iter().any(|cluster| cluster.log().standing() != standing) {
         return Err(("L1", format!("not all know who leads: {}", told())));
     }
-    let is_behind =
-        |cluster: &&Cluster| cluster.image_end() < target || cluster.life().is_some_and(|life| life != Life::Running);
+    let is_behind = |cluster: &&Cluster| {
+        cluster.followed_end() < target || cluster.life().is_some_and(|life| life != Life::Running)
+    };
     match clusters.len() < servers.len() || clusters.iter().any(is_behind) {
         true => Err(("L5", format!("not all serve and know the same: {}", told()))),
         false => Ok(()),

@@ -100,6 +100,8 @@ const SETTINGS: &[Setting] = &[
     setting!(time "quorum.request.timeout", MILLI, cluster.request_timeout),
     setting!(time "session.timeout", MILLI, cluster.session_timeout),
     setting!(time "heartbeat.interval", MILLI, cluster.heartbeat_interval),
+    setting!(time "idle.interval", MILLI, cluster.idle_interval),
+    Setting { name: "ids", print: |swarm| ids_word(swarm).to_owned(), set: set_ids },
     setting!(positive "visitors", u32, 100, visitors),
     setting!(number "members", u32, 100, members),
     setting!(number "migrants", u32, 100, migrants),
@@ -306,6 +308,19 @@ fn set_clocks(swarm: &mut Swarm, words: &mut Words<'_>) -> Result<(), Wrong> {
         "right" => false,
         "wrong" => true,
         other => return Err(format!("clocks are right or wrong, not {}", shown(other))),
+    };
+    Ok(())
+}
+
+fn ids_word(swarm: &Swarm) -> &'static str {
+    if swarm.ids_are_locked { "locked" } else { "free" }
+}
+
+fn set_ids(swarm: &mut Swarm, words: &mut Words<'_>) -> Result<(), Wrong> {
+    swarm.ids_are_locked = match words.word("free or locked")?.0 {
+        "free" => false,
+        "locked" => true,
+        other => return Err(format!("ids are free or locked, not {}", shown(other))),
     };
     Ok(())
 }
