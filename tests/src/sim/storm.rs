@@ -134,7 +134,11 @@ impl Storm {
             self.say("heartbeat.interval", "150ms");
         }
         // What a page sets otherwise than Kafka does.
-        self.rarely(3, "idle.interval", &["3600s"]);
+        if self.one_in(3, "idle.interval") {
+            self.say("idle.interval", "3600s");
+            // A Fetch that nothing answers early must not be given up before its wait is over.
+            self.say("quorum.request.timeout", "2s");
+        }
         self.rarely(3, "ids", &["locked"]);
         self.rarely(4, "config unclean.leader.election.enable=", &[true]);
         self.rarely(2, "config leader.replication.throttled.rate=", &["50000..200000"]);

@@ -13,8 +13,8 @@ use super::{
 };
 use crate::{
     client::{ClientOptions, metadata::Leaders, turn::Turn},
-    config::batch::Compression,
-    ids::{PartitionIndex, TopicId},
+    config::{batch::Compression, producer::Acks},
+    ids::{LeaderEpoch, PartitionIndex, TopicId},
     sorted::SortedMap,
     time::Instant,
 };
@@ -241,11 +241,18 @@ impl Queue {
         if self.batches[index].may_arrive {
             return true;
         }
-        // Before the partition has kept anything, what is stamped behind it was split off it and has never left.
-        let count = if self.sequences.known_to.is_some() { 1 } else { self.batches.len() };
-        self.batches.iter_mut().skip(index).take(count).for_each(|batch| batch.stamp = None);
+        self.batches[index].stamp = None;
         self.sequences.is_broken = true;
         false
+    }
+
+    /// Whether the batch would be kept before an earlier one that waits for the next epoch: only a leader that knows the producer
+    /// refuses it for the gap.
+    pub fn would_overtake(&self, index: usize, leader: LeaderEpoch) -> bool {
+        self.sequences.is_broken
+            && self.sequences.known_to != Some(leader)
+            && self.tried().position(|batch| batch.stamp.is_some()) == Some(index)
+            && self.tried().take(index).any(|batch| batch.settings.acks == Acks::All)
     }
 
     /// The batch that goes next: what was sent before goes before what was not.

@@ -13,7 +13,7 @@
 //! - A sequence that cannot be used up (its batch was refused, given up while it may have arrived, or the broker has lost
 //!   count) breaks the partition's sequences: once every stamped batch is answered the next epoch is taken without asking,
 //!   and the partition begins it at sequence 0. Other partitions follow when theirs are answered. A late copy of an old
-//!   batch is fenced.
+//!   batch is fenced. What is stamped behind a batch that waits for that epoch goes to no leader that may not know the producer.
 //! - A batch that is refused for its sequence while a copy of it is still unaccounted for is given up: sent again in the next epoch
 //!   it would be there twice if that copy came first.
 //! - When epochs run out, another producer id is asked for.

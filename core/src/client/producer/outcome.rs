@@ -43,13 +43,7 @@ impl Producer {
                 }
             }
             Outcome::Again(why) => self.rest(turn, of, why),
-            Outcome::Miscounted(why) => {
-                let queue = self.accumulator.queue(&sent.topic, sent.partition);
-                match queue.is_some_and(|queue| queue.on_miscounted(sent.number)) {
-                    true => self.refuse(turn, of, &Refusal::of(why)),
-                    false => self.rest(turn, of, why),
-                }
-            }
+            Outcome::Miscounted(why) => self.on_miscounted(turn, of, why),
             Outcome::TooLarge(why) => {
                 if !self.accumulator.split(of) {
                     self.refuse(turn, of, &Refusal::of(why));
@@ -62,6 +56,14 @@ impl Producer {
                     self.idempotence.forget();
                 }
             }
+        }
+    }
+
+    /// The batch is not taken under the sequence that it has.
+    pub(super) fn on_miscounted(&mut self, turn: &mut Turn<'_>, of: BatchName<'_>, why: ClientError) {
+        match self.accumulator.queue(of.0, of.1).is_some_and(|queue| queue.on_miscounted(of.2)) {
+            true => self.refuse(turn, of, &Refusal::of(why)),
+            false => self.rest(turn, of, why),
         }
     }
 

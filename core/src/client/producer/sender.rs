@@ -23,6 +23,7 @@ use crate::{
     },
     config::producer::Acks,
     effect::{Address, Frame},
+    error::ErrorCode,
     ids::{LeaderEpoch, PartitionIndex, TopicId},
     time,
     wire::{
@@ -192,6 +193,10 @@ impl Producer {
         let (size, wanted) = (batch.size(), batch.settings.acks);
         let bytes_max = u64::from(turn.options.producer.request_bytes_max);
         if load.acks.is_some_and(|acks| acks != wanted || load.bytes + size > bytes_max) {
+            return None;
+        }
+        if queue.would_overtake(index, place.leader_epoch) {
+            self.on_miscounted(turn, (topic, *partition, *number), ErrorCode::OutOfOrderSequenceNumber.into());
             return None;
         }
         if turn.options.producer.is_idempotent && wanted == Acks::All {

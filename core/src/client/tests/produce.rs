@@ -230,6 +230,26 @@ fn nothing_follows_to_a_new_leader_until_it_has_kept_a_batch() {
     }
 }
 
+/// A leader that does not know the producer would take it as it is, and the one before it only behind it.
+#[test]
+fn a_batch_behind_one_that_waits_for_the_next_epoch_is_not_offered_to_a_new_leader() {
+    let mut stage = Stage::new(Script::default());
+    assert_eq!(produce(&mut stage, "first"), kept(0));
+    (0..2).for_each(|_| stage.script.next(Api::Produce, Reaction::Silence));
+    stage.script.next(Api::Produce, Reaction::Error(ErrorCode::NotLeaderOrFollower));
+    let calls: Vec<CallId> = ["a", "b"].map(|value| ask(&mut stage, value)).into();
+    let heard: Vec<Heard> = stage.script.heard_of(Api::Produce)[1..].iter().map(|heard| (*heard).clone()).collect();
+    stage.script.new_leader = Some((2, 4));
+    for (heard, error) in heard.iter().zip([ErrorCode::OutOfOrderSequenceNumber, ErrorCode::NotEnoughReplicas]) {
+        stage.input(Input::Bytes { connection: heard.connection, bytes: heard.frame(&refused(heard, error)) });
+    }
+    for (offset, call) in (1..).zip(calls) {
+        assert_eq!(first(stage.until_answered(call)), kept(offset));
+    }
+    assert_eq!(stamps(&stage), [(0, 0), (1, 0), (1, 1)]);
+    assert_eq!(stage.script.heard_of(Api::Produce).len(), 4 + 2, "the new leader hears each once");
+}
+
 #[test]
 fn a_gap_in_the_sequences_begins_the_next_epoch() {
     let mut stage = Stage::new(Script::default());
