@@ -330,7 +330,7 @@ pub(super) fn check_settled(servers: &[Server], target: Offset) -> Checked {
             let log = cluster.log();
             let (standing, life) = (log.standing(), cluster.life());
             let end = cluster.followed_end();
-            format!("{}: {standing:?} {life:?} image {end} of {}", log.me().id, log.high_watermark())
+            format!("{}: {standing:?} {life:?} followed {end} of {}", log.me().id, log.high_watermark())
         });
         told.collect::<Vec<String>>().join("; ")
     };
