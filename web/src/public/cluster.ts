@@ -119,7 +119,7 @@ export class Cluster implements AsyncDisposable {
 
   /**
    * The records are kept, or refused, as one batch. After a time-out, an abort or KAFKA_STORAGE_ERROR it is unknown which, as in
-   * Kafka: a batch that was under way may still be read later.
+   * Kafka: a batch that was under way may still be read later. Records that join a waiting batch time out with it.
    */
   async produce({ signal, ...batch }: ProduceRequest): Promise<Produced> {
     return (await this.#engine.call('produce', [batch], { signal })) as Produced;

@@ -138,10 +138,14 @@ describe.each(BROWSERS)('in %s', (browserName, startBrowser) => {
   test('W02: a database that is lost, again and again', async () => {
     await inPage(fill);
     // A broker is started again by itself, and not again a moment later: of three, one is lost twice sooner or later.
-    for (let loss = 0; loss < 6; loss++) {
-      await order({ arm: ['lost', 1] });
-      await inPage(`for (const partition of [0, 1, 2]) void refusal(send(first, partition, 1)); await rest(300);`);
-    }
+    await inPage(`${ORDER}
+      globalThis.underWay = [];
+      for (let offlineFor = 0; offlineFor < 6; ) {
+        await order({ arm: ['lost', 1] });
+        underWay.push(...[0, 1, 2].map(partition => refusal(send(first, partition, 1))));
+        await rest(300);
+        offlineFor = (await first.status()).state === 'offline' ? offlineFor + 1 : 0;
+      }`);
     await tab.has('.banner.alarm');
     await showRecords('t');
     await isFitForAll('offline', '.banner.alarm', ['connection to the storage is gone', '与存储的连接断开了']);
@@ -153,6 +157,8 @@ describe.each(BROWSERS)('in %s', (browserName, startBrowser) => {
     await tab.until('the banner to go', `return !root.querySelector('.banner.alarm')`);
     // It moves what is below.
     await tab.has('.notice', 'The log dir is open again.');
+    // A record that joins their batch has only the time that is left to them, as in Kafka.
+    await inPage('await Promise.all(underWay)');
     await produceInForm('open again');
     await tab.has('.record-table td', 'open again');
   });
