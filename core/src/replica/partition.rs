@@ -424,6 +424,10 @@ impl Partition {
         Ok(self.log.log_start_offset())
     }
 
+    pub fn checkpoint(&mut self, dir: &mut LogDir) {
+        self.log.checkpoint(dir, self.high_watermark);
+    }
+
     /// True if the log begins elsewhere by that.
     pub fn apply_retention(&mut self, turn: &mut Turn<'_>, dir: &mut LogDir) -> bool {
         let before = self.log.log_start_offset();

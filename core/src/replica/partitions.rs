@@ -176,7 +176,7 @@ impl Partitions {
         let mut ends: SortedMap<TopicPartition, Offset> = SortedMap::new();
         let mut high_watermarks = ends.clone();
         for (id, partition) in self.partitions.iter_mut() {
-            partition.log_mut().checkpoint(dir);
+            partition.checkpoint(dir);
             ends.insert(*id, partition.log().log_end_offset());
             high_watermarks.insert(*id, partition.high_watermark());
         }
@@ -191,7 +191,7 @@ impl Partitions {
     fn checkpoint(&mut self, turn: &Turn<'_>, dir: &mut LogDir) {
         self.checkpoint_at = Some(turn.now.monotonic + dir.options().checkpoint);
         for partition in self.partitions.values_mut() {
-            partition.log_mut().checkpoint(dir);
+            partition.checkpoint(dir);
         }
         dir.checkpoint();
     }

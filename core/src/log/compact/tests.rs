@@ -124,7 +124,7 @@ fn whatever_call_ends_in_a_loss_of_power_what_was_aborted_stays_so() {
     fill(&mut broker);
     // Recovery reads no more of what is durable.
     for _ in 0..2 {
-        broker.log.checkpoint(&mut broker.dir);
+        broker.log.checkpoint(&mut broker.dir, Offset::MAX);
         broker.dir.checkpoint();
         assert!(broker.settle());
     }
@@ -364,7 +364,7 @@ fn a_cut_within_what_holds_the_place_of_others_goes_by_no_snapshot_from_within_i
     let mut broker = Broker::new();
     broker.put(&[("kept", Some("v"))], stamp(7, 0));
     broker.put(&[("a", Some("v"))], stamp(8, 0));
-    broker.log.checkpoint(&mut broker.dir);
+    broker.log.checkpoint(&mut broker.dir, Offset::MAX);
     (1..20).for_each(|sequence| _ = broker.put(&[("a", Some("v"))], stamp(8, sequence)));
     broker.compact().unwrap();
     assert_eq!(truncate(&mut broker.world, &mut broker.dir, &mut broker.log, 2), 1);

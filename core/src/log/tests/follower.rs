@@ -26,6 +26,8 @@ pub(super) struct Follower {
     config: TopicConfig,
     pub batches: Vec<Batch>,
     pub epoch: LeaderEpoch,
+    /// Beyond everything, unless a test says otherwise: then each cut is as after an unclean election.
+    pub high_watermark: Offset,
     sequence: Sequence,
 }
 
@@ -47,7 +49,7 @@ impl Follower {
         let mut world = World::on(disk, seed);
         let (dir, log) = open(&mut world);
         let config = TopicConfig { segment_bytes: 9_000, flush_messages: 1, ..TopicConfig::default() };
-        Self { world, dir, log, config, batches: Vec::new(), epoch: 0, sequence: 0 }
+        Self { world, dir, log, config, batches: Vec::new(), epoch: 0, high_watermark: Offset::MAX, sequence: 0 }
     }
 
     pub fn give(&mut self, mut batch: Batch) {
@@ -80,7 +82,7 @@ impl Follower {
             }
             if rng.below(8) == 0 {
                 self.settle();
-                self.log.checkpoint(&mut self.dir);
+                self.log.checkpoint(&mut self.dir, self.high_watermark);
                 self.dir.checkpoint();
             }
             self.world.pass(10);
@@ -91,7 +93,7 @@ impl Follower {
     /// All is durable, and known to be.
     pub fn checkpoint(&mut self) {
         self.settle();
-        self.log.checkpoint(&mut self.dir);
+        self.log.checkpoint(&mut self.dir, self.high_watermark);
         self.dir.checkpoint();
         self.settle();
     }

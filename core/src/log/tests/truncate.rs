@@ -188,6 +188,26 @@ fn a_log_begins_anew_behind_a_snapshot() {
     }
 }
 
+/// T1.
+#[test]
+fn a_cut_to_the_high_watermark_remembers_who_wrote_only_before_the_start() {
+    // Only an unclean election cuts below it.
+    for (high_watermark, snapshots, remembered) in [(5, &[4, 6][..], Some(1)), (6, &[6], None)] {
+        let mut follower = Follower::new(1);
+        follower.high_watermark = high_watermark;
+        let now = follower.world.now.wall;
+        follower.give(idempotent(2, now, (7, 0, 0)));
+        [5_000, 5_000, 5_000, 10].into_iter().for_each(|bytes| follower.give(batch(1, bytes, now)));
+        follower.settle();
+        follower.log.raise_start(&mut follower.world.turn(), &mut follower.dir, 4);
+        // The recovery point is written, then durable, then snapshots go for it.
+        (0..3).for_each(|_| follower.checkpoint());
+        assert_eq!(follower.log.snapshots, snapshots);
+        assert_eq!(follower.truncate(5), 5);
+        assert_eq!(follower.log.producers().get(7).map(|entry| entry.batches[0].last_offset), remembered);
+    }
+}
+
 #[test]
 fn what_does_not_follow_the_log_is_refused() {
     let mut follower = Follower::new(1);
