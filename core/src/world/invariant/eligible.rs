@@ -8,9 +8,9 @@ use std::sync::Arc;
 use super::ghost::records;
 use crate::{
     controller::{ELIGIBLE_LEADER_REPLICAS, Image},
-    ids::{Offset, TopicPartition},
+    ids::{BrokerId, Offset, TopicPartition},
     record::{Batch, internal::MetadataRecord},
-    sorted::SortedMap,
+    sorted::{SortedMap, SortedSet},
 };
 
 /// Offsets of the metadata log.
@@ -22,6 +22,8 @@ pub(super) struct Clearings {
     changed: SortedMap<TopicPartition, Offset>,
     /// For some time none were kept at all: the last one in sync stays so then, however it comes back.
     pub were_turned_off: bool,
+    /// Brokers that an operator has declared gone at some time: no partition waits for what they have.
+    pub unregistered: SortedSet<BrokerId>,
 }
 
 impl Clearings {
@@ -29,6 +31,7 @@ impl Clearings {
         for record in records(batch).filter(|_| !batch.header().is_control()) {
             match record.value.and_then(|value| MetadataRecord::decode(&value).ok()) {
                 Some(MetadataRecord::ClearElr(of)) => _ = self.cleared.insert(of.topic_name, record.offset),
+                Some(MetadataRecord::UnregisterBroker(of)) => _ = self.unregistered.insert(of.broker_id),
                 Some(MetadataRecord::FeatureLevel(of)) => {
                     self.were_turned_off |= *of.name == *ELIGIBLE_LEADER_REPLICAS && of.feature_level == 0;
                 }
@@ -59,7 +62,7 @@ mod tests {
     use crate::{
         controller::image::PartitionRegistration,
         decider::Decided,
-        ids::{BrokerId, DirectoryId, TopicId},
+        ids::{DirectoryId, TopicId},
         record::{BatchBuilder, Compression, internal::metadata::*},
         time::Timestamp,
     };

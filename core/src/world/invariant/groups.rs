@@ -33,7 +33,7 @@ pub(super) struct GroupGhost {
 }
 
 impl GroupGhost {
-    /// Its log dir failed: what was not on storage yet is taken back, and its coordinators read their logs anew.
+    /// Its coordinators read their logs anew and may find less: its log dir failed, or something was lost by right.
     pub fn forget(&mut self, index: u32) {
         self.epochs.retain(|(of, ..), _| *of != index);
         self.offsets.retain(|(of, ..), _| *of != index);

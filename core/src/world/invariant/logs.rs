@@ -11,9 +11,9 @@ use super::{
     producers,
 };
 use crate::{
-    config::topic::TRANSACTIONS_TOPIC,
-    controller::Catalog,
-    ids::{BrokerId, Offset, RequestId, TopicId, TopicPartition},
+    config::topic::{OFFSETS_TOPIC, TRANSACTIONS_TOPIC},
+    controller::{Catalog, image::PartitionRegistration},
+    ids::{BrokerId, LeaderEpoch, Offset, RequestId, TopicId, TopicPartition},
     log::Log,
     time::Instant,
     trace::{Event, Traced},
@@ -80,11 +80,7 @@ impl Invariants {
                 self.replication.on_joined(server, TopicPartition { topic, partition }, BrokerId(replica));
             }
             Event::LeaderChanged { topic, partition, epoch, leader } => {
-                let id = TopicPartition { topic, partition };
-                if leader == server.id.0 {
-                    self.on_elected(server, id);
-                }
-                let result = self.replication.on_leader(server, id, epoch, leader);
+                let result = self.on_leader(server, TopicPartition { topic, partition }, epoch, leader);
                 self.expect(now, result);
             }
             _ => {}
@@ -100,6 +96,18 @@ impl Invariants {
         self.ghost(index, id).on_duplicate(offset)
     }
 
+    fn on_leader(&mut self, server: &Server, id: TopicPartition, epoch: LeaderEpoch, leader: i32) -> Checked {
+        if leader == server.id.0 {
+            self.on_elected(server, id);
+        }
+        self.replication.on_leader(server, id, epoch, leader)?;
+        // It may know less of its groups than when it coordinated them last.
+        if self.is_named(id, OFFSETS_TOPIC) && self.replication.losses.has_lost(|lost| lost == id) {
+            self.groups.forget(index_of(server));
+        }
+        Ok(())
+    }
+
     /// Whoever is elected uncleanly may lack what was committed. So may one whose log is damaged: it cannot tell a write that was
     /// lost from one that was never made, and stays eligible (decision 13).
     fn on_elected(&mut self, server: &Server, id: TopicPartition) {
@@ -111,6 +119,11 @@ impl Invariants {
         if is_unclean || self.damage.is_in_log(server, id) || is_suspect && self.quorum.clearings.were_turned_off {
             self.replication.losses.suspect(id, index_of(server), Evidence::InItsLog);
             self.replication.losses.expose(id);
+        }
+        // It leads for want of anybody eligible: a replica that was declared gone counts as one that has lost its disk.
+        let replicas = recovering(server, id).filter(|_| is_suspect).into_iter().flat_map(|decided| &decided.replicas);
+        for gone in replicas.filter(|replica| self.quorum.clearings.unregistered.contains(replica)) {
+            self.replication.losses.suspect(id, gone.0 as u32 - 1, Evidence::InItsLog);
         }
     }
 
@@ -257,7 +270,11 @@ impl Invariants {
 /// By its topic's leave. Who led last is elected in that way without it, and excuses nothing.
 fn is_elected_uncleanly(server: &Server, id: TopicPartition) -> bool {
     let Some(topics) = server.node.as_ref().and_then(|node| node.topics()) else { return false };
-    let decided = topics.catalog.image().and_then(|image| image.partition(id));
-    decided.is_some_and(|decided| decided.is_recovering)
+    recovering(server, id).is_some()
         && topics.partitions.get(id).is_some_and(|partition| partition.config().unclean_leader_election)
+}
+
+/// What the server knows of a partition whose leader was neither in sync nor eligible.
+fn recovering(server: &Server, id: TopicPartition) -> Option<&PartitionRegistration> {
+    server.node.as_ref()?.topics()?.catalog.image()?.partition(id).filter(|decided| decided.is_recovering)
 }
