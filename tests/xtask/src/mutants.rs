@@ -12,7 +12,7 @@ use std::{
     fs,
     io::{BufRead, BufReader},
     path::{Path, PathBuf},
-    process::{Child, Command, ExitCode, Stdio},
+    process::{Command, ExitCode, Stdio},
     time::Instant,
 };
 
@@ -23,6 +23,7 @@ use crate::{REFUSED, run};
 const PROFILE: &str = "mutants";
 
 /// What became of a mutant.
+#[derive(Debug, PartialEq, Eq)]
 enum End {
     /// By which code, in which world, for which of them.
     Killed {
@@ -105,13 +106,14 @@ fn build(tree: &Tree) -> Result<(), String> {
     }
 }
 
-/// Runs worlds until one fails.
+/// Runs worlds until one fails as it should.
 fn watch(tree: &Tree, mutant: &Mutant) -> Result<End, String> {
     let program = tree.target().join(PROFILE).join(format!("ottla-sim{EXE_SUFFIX}"));
     let mut command = Command::new(program);
     command.args(mutant.arguments()).current_dir(tree.path()).stdin(Stdio::null()).stdout(Stdio::piped());
     let mut child = command.spawn().map_err(|why| run::does_not_start(&command, &why))?;
-    let end = first_failure(&mut child);
+    let lines = child.stdout.take().into_iter().flat_map(|stdout| BufReader::new(stdout).lines().map_while(Result::ok));
+    let end = failure_by(&mutant.killed_by, lines);
     let status = match &end {
         End::Killed { .. } => {
             // Enough is known. That it has ended by itself meanwhile is no harm.
@@ -124,18 +126,38 @@ fn watch(tree: &Tree, mutant: &Mutant) -> Result<End, String> {
     if status.success() { Ok(End::Survived) } else { Err(format!("the simulator ends with {status} and says not why")) }
 }
 
-/// `seed 37 failed: S1 at 3.2 s: …`
-fn first_failure(child: &mut Child) -> End {
-    let lines = child.stdout.take().into_iter().flat_map(|stdout| BufReader::new(stdout).lines().map_while(Result::ok));
+/// The first failure by one of `codes`, or else the first of all: a bug may break something else in an earlier world. Lines are
+/// like `seed 37 failed: S1 at 3.2 s: …`.
+fn failure_by(codes: &[String], lines: impl Iterator<Item = String>) -> End {
+    let mut first = None;
     for line in lines {
-        if let Some((world, why)) = line.split_once(" failed: ") {
-            let code = why.split([' ', ':']).next().unwrap_or_default().to_owned();
-            return End::Killed { code, world: world.to_owned() };
+        let Some((world, why)) = line.split_once(" failed: ") else { continue };
+        let code = why.split([' ', ':']).next().unwrap_or_default().to_owned();
+        let is_meant = codes.contains(&code);
+        let end = End::Killed { code, world: world.to_owned() };
+        if is_meant {
+            return end;
         }
+        first.get_or_insert(end);
     }
-    End::Survived
+    first.unwrap_or(End::Survived)
 }
 
 fn read(path: &Path) -> Result<String, String> {
     fs::read_to_string(path).map_err(|why| format!("{}: {why}", path.display()))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn another_invariant_that_comes_first_does_not_hide_the_one_that_is_meant() {
+        let lines = ["2 of 9 begun", "seed 2 failed: L4 at 9 s: …", "seed 5 failed: R3 at 1 s: …"].map(str::to_owned);
+        let by = |code: &str, count| failure_by(&[code.to_owned()], lines.iter().take(count).cloned());
+        let killed = |code: &str, world: &str| End::Killed { code: code.to_owned(), world: world.to_owned() };
+        assert_eq!(by("R3", 3), killed("R3", "seed 5"));
+        assert_eq!(by("R1", 3), killed("L4", "seed 2"));
+        assert_eq!(by("R3", 1), End::Survived);
+    }
 }
