@@ -20,6 +20,7 @@ pub mod recover;
 mod retain;
 mod search;
 pub mod segment;
+mod snapshots;
 #[cfg(test)]
 pub(crate) mod tests;
 mod truncate;

@@ -384,36 +384,6 @@ impl Log {
         }
     }
 
-    /// What producers sent up to the log's end, as a file.
-    fn snapshot(&mut self) -> WriteOp {
-        if self.snapshots.last() != Some(&self.log_end) {
-            self.snapshots.push(self.log_end);
-        }
-        self.unsure_snapshot.take_if(|offset| *offset == self.log_end);
-        WriteOp::Put {
-            file: layout::path(&self.dir, LogFile::Snapshot(self.log_end)),
-            bytes: self.producers.snapshot(),
-        }
-    }
-
-    /// Queues a snapshot of the producers, so that a start need not read what lies before it. Older ones go once a newer
-    /// one lies below the point from which recovery would read, and below `high_watermark`: a cut goes back as far as that, and
-    /// without a snapshot it reads the whole log and forgets whoever wrote only before its start (T1). Kafka keeps one for each
-    /// segment.
-    pub(crate) fn checkpoint(&mut self, dir: &mut LogDir, high_watermark: Offset) {
-        let mut ops = Vec::new();
-        if self.snapshots.last() != Some(&self.log_end) || self.unsure_snapshot == Some(self.log_end) {
-            ops.push(self.snapshot());
-        }
-        let point = dir.recovery_point(self.id).min(high_watermark);
-        let serves = |offset: &Offset| *offset <= point && Some(*offset) != self.unsure_snapshot;
-        let newest = self.snapshots.iter().rposition(serves).unwrap_or(0);
-        for offset in self.snapshots.drain(..newest) {
-            ops.push(WriteOp::Remove { file: layout::path(&self.dir, LogFile::Snapshot(offset)) });
-        }
-        dir.enqueue(ops, None, false);
-    }
-
     pub(crate) fn expire_producers(&mut self, now: Timestamp) {
         self.producers.expire(now);
     }

@@ -209,6 +209,18 @@ fn a_cut_to_the_high_watermark_remembers_who_wrote_only_before_the_start() {
 }
 
 #[test]
+fn snapshots_do_not_heap_up_above_a_high_watermark_that_stands_still() {
+    let mut follower = Follower::new(1);
+    follower.high_watermark = 2;
+    for _ in 0..30 {
+        follower.give(batch(1, 800, follower.world.now.wall));
+        (0..3).for_each(|_| follower.checkpoint());
+    }
+    assert_eq!(follower.log.segments().map(|segment| segment.base_offset()).collect::<Vec<_>>(), [0, 10, 20]);
+    assert_eq!(follower.log.snapshots, [2, 10, 20, 30]);
+}
+
+#[test]
 fn what_does_not_follow_the_log_is_refused() {
     let mut follower = Follower::new(1);
     follower.epoch = 3;

@@ -1,0 +1,54 @@
+//! The files that say what producers had sent up to an offset: when one is written, and which are kept.
+//!
+//! ```text
+//!                          high watermark                           recovery point  end
+//! ──── gone ──── for a cut ──────┼── where segments begin ── for a start ─┼── all ──┤
+//! ```
+//! Without one a cut reads the whole log, and forgets whoever wrote only before its start (T1). Only an unclean election cuts below
+//! the high watermark. Kafka keeps one for each segment there, too.
+
+use super::{
+    Log, LogDir,
+    layout::{self, LogFile},
+};
+use crate::{effect::WriteOp, ids::Offset};
+
+impl Log {
+    /// What producers sent up to the log's end, as a file.
+    pub(super) fn snapshot(&mut self) -> WriteOp {
+        if self.snapshots.last() != Some(&self.log_end) {
+            self.snapshots.push(self.log_end);
+        }
+        self.unsure_snapshot.take_if(|offset| *offset == self.log_end);
+        WriteOp::Put {
+            file: layout::path(&self.dir, LogFile::Snapshot(self.log_end)),
+            bytes: self.producers.snapshot(),
+        }
+    }
+
+    /// Queues a snapshot, so that a start need not read what lies before it, and the removal of those that nothing will go back to.
+    pub(crate) fn checkpoint(&mut self, dir: &mut LogDir, high_watermark: Offset) {
+        let mut ops = Vec::new();
+        if self.snapshots.last() != Some(&self.log_end) || self.unsure_snapshot == Some(self.log_end) {
+            ops.push(self.snapshot());
+        }
+        let point = dir.recovery_point(self.id);
+        let (for_cut, for_start) = (self.snapshot_up_to(point.min(high_watermark)), self.snapshot_up_to(point));
+        for offset in std::mem::take(&mut self.snapshots) {
+            // It serves a cut once the segments before it are gone.
+            let is_for_later = offset > for_cut && self.segment_of(offset).base_offset() == offset;
+            if offset == for_cut || is_for_later || offset >= for_start {
+                self.snapshots.push(offset);
+            } else {
+                ops.push(WriteOp::Remove { file: layout::path(&self.dir, LogFile::Snapshot(offset)) });
+            }
+        }
+        dir.enqueue(ops, None, false);
+    }
+
+    /// The newest that is there for certain; 0 without one.
+    fn snapshot_up_to(&self, most: Offset) -> Offset {
+        let serves = |offset: &Offset| *offset <= most && Some(*offset) != self.unsure_snapshot;
+        self.snapshots.iter().copied().rfind(serves).unwrap_or(0)
+    }
+}
