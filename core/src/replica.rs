@@ -1,9 +1,11 @@
 //! Who agrees on a partition's records: its leader, and those that follow it.
 
+mod append;
 mod cleaner;
 pub mod fetch_session;
 mod fetcher;
 mod follower;
+mod in_sync;
 mod leader;
 pub mod partition;
 pub mod partitions;

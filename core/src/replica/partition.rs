@@ -7,21 +7,16 @@
 //!   │  Follower
 //!   └── a commit failed: what was led is led again only in a later epoch
 //! ```
+//! What it does in a role is beside this file: `append.rs` and `in_sync.rs` where it leads, `follower.rs`, and `read.rs` in both.
 
 use std::{cmp::Ordering, sync::Arc};
 
-use super::{
-    AlteredIsr, IsrProposal, Peers, Placement,
-    follower::Mending,
-    leader::{FollowerPosition, Leader},
-    validate::{AppendRefused, Valid, validate},
-};
+use super::{Peers, Placement, follower::Mending, leader::Leader};
 use crate::{
     config::TopicConfig,
     error::ErrorCode,
     ids::*,
-    log::{Appended, DirState, Log, LogDir, Origin, producer_state::Guard},
-    record::{Batch, internal::TransactionMarker},
+    log::{DirState, Log, LogDir},
     time::Instant,
     trace::Event,
     turn::Turn,
@@ -124,18 +119,6 @@ impl Partition {
         self.advance(turn);
     }
 
-    /// Tells who joined the in-sync replicas and who left them.
-    fn on_in_sync(&self, turn: &mut Turn<'_>, before: &[BrokerId]) {
-        let (Some(placement), TopicPartition { topic, partition }) = (self.placement(), self.id()) else { return };
-        let after = &placement.in_sync;
-        for replica in after.iter().filter(|id| !before.contains(id)) {
-            turn.note(Event::IsrExpanded { topic, partition, replica: replica.0 });
-        }
-        for replica in before.iter().filter(|id| !after.contains(id)) {
-            turn.note(Event::IsrShrunk { topic, partition, replica: replica.0 });
-        }
-    }
-
     /// Brokers came or went. True if the high watermark moved by that.
     pub fn set_peers(&mut self, turn: &mut Turn<'_>, peers: &Arc<Peers>) -> bool {
         if let Role::Leader(leader) = &mut self.role {
@@ -165,11 +148,6 @@ impl Partition {
         &self.log
     }
 
-    /// The batch that was appended last lets go of the buffer that it came in.
-    pub fn copy_last(&mut self) {
-        self.log.copy_last();
-    }
-
     pub fn config(&self) -> &Arc<TopicConfig> {
         &self.config
     }
@@ -182,37 +160,11 @@ impl Partition {
         self.high_watermark
     }
 
-    /// The in-sync replicas as the controller has them; `None` where this broker does not lead, or is alone.
-    pub fn placement(&self) -> Option<&Placement> {
-        match &self.role {
-            Role::Leader(leader) => Some(leader.placement()),
-            _ => None,
-        }
-    }
-
-    /// Whether the high watermark waits for the replica: it is in sync, or may be by now.
-    pub fn is_maximal(&self, replica: BrokerId) -> bool {
-        matches!(&self.role, Role::Leader(leader) if leader.is_maximal(replica))
-    }
-
-    /// Whether the controller was asked for another in-sync set, or is to be, and it is not settled what came of it.
-    pub fn is_changing_in_sync(&self) -> bool {
-        matches!(&self.role, Role::Leader(leader) if leader.has_proposal())
-    }
-
     /// Where the log ended when this broker began to lead. `None` where it does not.
     pub fn epoch_start(&self) -> Option<Offset> {
         match &self.role {
             Role::Leader(leader) => Some(leader.epoch_start()),
             _ => None,
-        }
-    }
-
-    /// Whether a producer that wants all in-sync replicas may be served (`min.insync.replicas`, as far as there are replicas).
-    pub fn has_enough_in_sync(&self) -> bool {
-        match &self.role {
-            Role::Leader(leader) => leader.has_enough_in_sync(self.config.min_in_sync_replicas),
-            _ => true,
         }
     }
 
@@ -239,144 +191,6 @@ impl Partition {
     pub fn start_epoch(&self) -> Option<LeaderEpoch> {
         let start = self.log.log_start_offset();
         if start == self.log.log_end_offset() { Some(self.leader_epoch) } else { self.log.epoch_at(start) }
-    }
-
-    /// Whether a broker that says to have a replica has one, as far as this leader knows.
-    pub fn has_replica(&self, id: BrokerId) -> bool {
-        matches!(&self.role, Role::Leader(leader) if leader.has_replica(id))
-    }
-
-    /// A follower has everything below its position. True if a watermark moved, high or low; or if it had everything and has not
-    /// any more: then a Fetch came late, and what the follower says next is to be heard though nothing changed there.
-    pub fn on_position(&mut self, turn: &mut Turn<'_>, at: FollowerPosition) -> bool {
-        let (now, log_end, low) = (turn.now.monotonic, self.log.log_end_offset(), self.low_watermark());
-        let Role::Leader(leader) = &mut self.role else { return false };
-        let was_level = leader.is_level(at.replica, log_end);
-        if !leader.on_position(now, at, log_end) {
-            return false;
-        }
-        let has_fallen = was_level && !leader.is_level(at.replica, log_end);
-        let has_moved = self.advance(turn);
-        has_moved || has_fallen || self.low_watermark() != low
-    }
-
-    /// The in-sync set is to change: a follower caught up, or some fell behind. True if the controller is to be asked.
-    pub fn may_grow(&mut self, replica: BrokerId) -> bool {
-        let high_watermark = self.high_watermark;
-        let Role::Leader(leader) = &mut self.role else { return false };
-        leader.may_grow(replica, high_watermark)
-    }
-
-    pub fn may_shrink(&mut self, turn: &Turn<'_>) -> bool {
-        let end = self.log.log_end_offset();
-        let Role::Leader(leader) = &mut self.role else { return false };
-        leader.may_shrink(turn.now.monotonic, end)
-    }
-
-    /// What is to be asked of the controller now.
-    pub fn take_proposal(&mut self) -> Option<IsrProposal> {
-        let id = self.id();
-        match &mut self.role {
-            Role::Leader(leader) => leader.take_proposal(id),
-            _ => None,
-        }
-    }
-
-    /// What the controller said to a proposal; `None`: nothing. True if another one is to be sent.
-    pub fn on_proposal_answer(&mut self, turn: &mut Turn<'_>, answer: Option<Result<AlteredIsr, ErrorCode>>) -> bool {
-        let Role::Leader(leader) = &mut self.role else { return false };
-        let before = leader.placement().in_sync.clone();
-        let asks_again = match answer {
-            Some(answer) => leader.on_answer(turn.now.monotonic, answer),
-            None => leader.on_unanswered(),
-        };
-        self.on_in_sync(turn, &before);
-        self.advance(turn);
-        asks_again
-    }
-
-    /// Checks the batch as Kafka's LogValidator does, appends it and queues the storage work. Traces `BatchAppended`
-    /// or `DuplicateFound`, and `HighWatermarkMoved` if it moved at once (not flushing).
-    ///
-    /// A body of 4 KiB and more stays where it is and pins its buffer: a frame of which records are less than half
-    /// is for the caller to copy them out of.
-    pub fn append(
-        &mut self,
-        turn: &mut Turn<'_>,
-        dir: &mut LogDir,
-        request: RequestId,
-        (batch, origin): (Batch, Origin),
-    ) -> Result<Appended, AppendRefused> {
-        self.check_writable(dir)?;
-        let Valid { batch, append_time } = validate(batch, &self.config, turn.now.wall, self.log.directory())?;
-        let appended = self.append_valid(turn, dir, request, (batch, origin))?;
-        if appended.is_duplicate { Ok(appended) } else { Ok(Appended { append_time, ..appended }) }
-    }
-
-    /// Ends the producer's transaction here, if it has one. `is_bumped`: see `ProducerState::check_marker`. Gives the offset
-    /// behind the marker.
-    ///
-    /// # Errors
-    /// Those of `check_marker`; `NotEnoughReplicas`, `NotLeaderOrFollower`, `KafkaStorageError`.
-    pub fn end_transaction(
-        &mut self,
-        turn: &mut Turn<'_>,
-        dir: &mut LogDir,
-        request: RequestId,
-        (marker, is_bumped): (&TransactionMarker, bool),
-    ) -> Result<Offset, ErrorCode> {
-        self.check_writable(dir)?;
-        if !self.has_enough_in_sync() {
-            return Err(ErrorCode::NotEnoughReplicas);
-        }
-        self.log.producers().check_marker(marker, is_bumped)?;
-        let batch = marker.batch(turn.now.wall);
-        Ok(self.append_valid(turn, dir, request, (batch, Origin::Coordinator))?.last_offset + 1)
-    }
-
-    /// A producer is about to write in its transaction. `None`: that is open here; else its coordinator is to be asked.
-    pub fn begin_asking(
-        &mut self,
-        turn: &Turn<'_>,
-        producer: (ProducerId, ProducerEpoch),
-        first_sequence: Sequence,
-    ) -> Option<Guard> {
-        self.log.begin_asking(producer, first_sequence, turn.now.wall)
-    }
-
-    fn check_writable(&mut self, dir: &LogDir) -> Result<(), ErrorCode> {
-        // S3: after an IO error no append is accepted by that log dir.
-        if dir.state() != DirState::Online {
-            return Err(ErrorCode::KafkaStorageError);
-        }
-        if !self.is_led() {
-            return Err(ErrorCode::NotLeaderOrFollower);
-        }
-        self.enter_dir_epoch(dir.epoch());
-        Ok(())
-    }
-
-    fn append_valid(
-        &mut self,
-        turn: &mut Turn<'_>,
-        dir: &mut LogDir,
-        request: RequestId,
-        (batch, origin): (Batch, Origin),
-    ) -> Result<Appended, ErrorCode> {
-        let (records, bytes) = (batch.header().record_count as u32, batch.size() as u32);
-        let appended = self.log.append(turn, dir, &self.config, self.leader_epoch, (batch, origin))?;
-        let TopicPartition { topic, partition } = self.id();
-        let offset = appended.base_offset;
-        if appended.is_duplicate {
-            turn.note(Event::DuplicateFound { request, topic, partition, offset });
-            return Ok(appended);
-        }
-        turn.note(Event::BatchAppended { request, topic, partition, offset, records, bytes });
-        if let Role::Leader(leader) = &mut self.role {
-            leader.on_append(turn.now.monotonic, offset);
-        }
-        self.advance(turn);
-        Ok(appended)
     }
 
     /// A commit reached storage: moves the committed end and, in a flushing mode, the high watermark. True if it moved.
@@ -469,7 +283,7 @@ impl Partition {
 
     /// R5: moves the high watermark to what all that count have. A topic switched to flushing keeps what it has announced
     /// until the committed end has caught up.
-    fn advance(&mut self, turn: &mut Turn<'_>) -> bool {
+    pub(super) fn advance(&mut self, turn: &mut Turn<'_>) -> bool {
         let (own_end, log_end) = (self.committed_end(), self.log.log_end_offset());
         let to = match &self.role {
             Role::Alone => Some(own_end),
