@@ -141,6 +141,7 @@ describe.each(BROWSERS)('in %s', (browserName, startBrowser) => {
     await inPage(`${ORDER}
       globalThis.underWay = [];
       for (let offlineFor = 0; offlineFor < 6; ) {
+        if (underWay.length >= 3 * 100) throw new Error('a hundred losses, and no broker stays offline');
         await order({ arm: ['lost', 1] });
         underWay.push(...[0, 1, 2].map(partition => refusal(send(first, partition, 1))));
         await rest(300);
