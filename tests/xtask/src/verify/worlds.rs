@@ -9,7 +9,8 @@ use crate::run;
 const PLAIN: u64 = 30;
 const FULL: u64 = 2_000;
 /// What a seed by itself never draws. Their first seeds are tests of `cargo test`; so many others run with `--full`.
-const SCENARIOS: [&str; 6] = ["quorum", "replication", "groups", "migration", "transactions", "compaction"];
+const SCENARIOS: [&str; 7] =
+    ["quorum", "replication", "groups", "migration", "transactions", "compaction", "tombstones"];
 const OF_EACH_SCENARIO: u64 = 200;
 /// Each takes a core a fifth of a second.
 const STORMS_FULL: u64 = 3_000;
