@@ -258,7 +258,7 @@ impl Invariants {
             // S3: after an IO error no append is accepted by that log dir.
             Event::LogDirReadOnly { .. } | Event::LogDirOffline { .. } => {
                 self.has_failed.insert(index, true);
-                self.groups.forget(index);
+                self.groups.forget(index, None);
             }
             Event::LogDirOpened { recovered } => {
                 self.mark(if recovered { "opened after a crash" } else { "opened after a clean stop" });

@@ -1,7 +1,10 @@
-//! Where nobody may lead a partition because somebody has changed `min.insync.replicas`.
+//! Where an operator has made the controller forget who is eligible to lead (KIP-966).
 //!
-//! That clears who is eligible and who was last (KIP-966). Where nobody is in sync then, nobody leads until an unclean election, in
-//! Apache Kafka 4.4 too. Any other way to the same state is a fault of the controller's.
+//! A change of `min.insync.replicas` clears who is eligible and who was last. Where nobody is in sync then, nobody leads until an
+//! unclean election, in Apache Kafka 4.4 too. Any other way to the same state is a fault of the controller's.
+//!
+//! A broker that was unregistered and registers again cannot show that it ended cleanly, and is eligible no more. If it was the only
+//! one, who led last leads again, whatever it has.
 
 use std::sync::Arc;
 
@@ -22,8 +25,11 @@ pub(super) struct Clearings {
     changed: SortedMap<TopicPartition, Offset>,
     /// For some time none were kept at all: the last one in sync stays so then, however it comes back.
     pub were_turned_off: bool,
-    /// Brokers that an operator has declared gone at some time: no partition waits for what they have.
-    pub unregistered: SortedSet<BrokerId>,
+    /// Of each replica, the last record that had it in sync.
+    in_sync: SortedMap<(TopicPartition, BrokerId), Offset>,
+    unregistered: SortedSet<BrokerId>,
+    /// Of each broker, the last record that registered it when it was unregistered.
+    returned: SortedMap<BrokerId, Offset>,
 }
 
 impl Clearings {
@@ -32,18 +38,38 @@ impl Clearings {
             match record.value.and_then(|value| MetadataRecord::decode(&value).ok()) {
                 Some(MetadataRecord::ClearElr(of)) => _ = self.cleared.insert(of.topic_name, record.offset),
                 Some(MetadataRecord::UnregisterBroker(of)) => _ = self.unregistered.insert(of.broker_id),
+                Some(MetadataRecord::RegisterBroker(of)) if self.unregistered.contains(&of.broker_id) => {
+                    self.unregistered.remove(&of.broker_id);
+                    self.returned.insert(of.broker_id, record.offset);
+                }
+                Some(MetadataRecord::Partition(of)) => {
+                    let id = TopicPartition { topic: of.topic_id, partition: of.partition_id };
+                    self.on_in_sync(id, &of.isr, record.offset);
+                }
                 Some(MetadataRecord::FeatureLevel(of)) => {
                     self.were_turned_off |= *of.name == *ELIGIBLE_LEADER_REPLICAS && of.feature_level == 0;
                 }
                 Some(MetadataRecord::PartitionChange(of))
                     if of.isr.is_some() || of.eligible_leader_replicas.is_some() || of.last_known_elr.is_some() =>
                 {
-                    self.changed
-                        .insert(TopicPartition { topic: of.topic_id, partition: of.partition_id }, record.offset);
+                    let id = TopicPartition { topic: of.topic_id, partition: of.partition_id };
+                    self.changed.insert(id, record.offset);
+                    self.on_in_sync(id, &of.isr.unwrap_or_default(), record.offset);
                 }
                 _ => {}
             }
         }
+    }
+
+    fn on_in_sync(&mut self, id: TopicPartition, replicas: &[BrokerId], at: Offset) {
+        for replica in replicas {
+            self.in_sync.insert((id, *replica), at);
+        }
+    }
+
+    /// Whether its broker came back from being unregistered since it last was in sync: the partition does not wait for what it has.
+    pub fn is_given_up(&self, id: TopicPartition, replica: BrokerId) -> bool {
+        self.in_sync.get(&(id, replica)).is_some_and(|last| self.returned.get(&replica) > Some(last))
     }
 
     /// Whether nobody is in sync, eligible or known to have led last, and a clearing had the last word on that.
@@ -70,7 +96,7 @@ mod tests {
     const ID: TopicPartition = TopicPartition { topic: TopicId([7; 16]), partition: 0 };
 
     /// Of a partition of the topic `t` that is made, and of which `later` is said.
-    fn is_excused(later: &[MetadataRecord]) -> bool {
+    fn after(later: &[MetadataRecord]) -> (Clearings, Image) {
         let placed = PartitionRegistration::new(vec![BrokerId(1)], vec![DirectoryId::UNASSIGNED], vec![BrokerId(1)]);
         let topic = TopicRecord { name: "t".into(), topic_id: ID.topic };
         let made = [MetadataRecord::Topic(topic), MetadataRecord::Partition(placed.to_record(ID))];
@@ -81,7 +107,32 @@ mod tests {
         }
         let mut clearings = Clearings::default();
         clearings.on_committed(&batch.finish(None));
+        (clearings, image)
+    }
+
+    fn is_excused(later: &[MetadataRecord]) -> bool {
+        let (clearings, image) = after(later);
         clearings.has_left_nobody(&image, ID)
+    }
+
+    #[test]
+    fn a_replica_is_given_up_from_its_return_until_it_is_in_sync_again() {
+        let gone =
+            |id| MetadataRecord::UnregisterBroker(UnregisterBrokerRecord { broker_id: BrokerId(id), broker_epoch: 0 });
+        let back = PartitionChangeRecord {
+            topic_id: ID.topic,
+            isr: Some(vec![BrokerId(1)]),
+            partition_id: 0,
+            ..Default::default()
+        };
+        let is_given_up = |id, later: &[MetadataRecord]| after(later).0.is_given_up(ID, BrokerId(id));
+        let comes =
+            |id| MetadataRecord::RegisterBroker(RegisterBrokerRecord { broker_id: BrokerId(id), ..Default::default() });
+        assert!(is_given_up(1, &[gone(1), comes(1)]));
+        assert!(!is_given_up(1, &[gone(1)]) && !is_given_up(1, &[comes(1)]));
+        assert!(!is_given_up(1, &[gone(2), comes(2)]));
+        assert!(!is_given_up(2, &[gone(2), comes(2)]), "it never had anything");
+        assert!(!is_given_up(1, &[gone(1), comes(1), MetadataRecord::PartitionChange(back)]));
     }
 
     #[test]

@@ -22,21 +22,25 @@ use crate::{
     },
 };
 
-/// The epochs of members, by server, its life, group and member.
+/// A server, its life, and a log that it coordinates.
+type Place = (u32, u32, TopicPartition);
+
 #[derive(Clone, Debug, Default)]
 pub(super) struct GroupGhost {
-    epochs: SortedMap<(u32, u32, Arc<str>, Arc<str>), i32>,
-    /// How many offsets the world's group had, and in which generation; by server, its life, and who leads the log.
-    offsets: SortedMap<(u32, u32, TopicPartition, LeaderEpoch), (i32, usize)>,
+    /// By group and member.
+    epochs: SortedMap<(Place, Arc<str>, Arc<str>), i32>,
+    /// How many offsets the world's group had, and in which generation.
+    offsets: SortedMap<(Place, LeaderEpoch), (i32, usize)>,
     /// Of each log: the furthest that any of its coordinators has taken as committed.
     told_to: SortedMap<TopicPartition, Offset>,
 }
 
 impl GroupGhost {
-    /// Its coordinators read their logs anew and may find less: its log dir failed, or something was lost by right.
-    pub fn forget(&mut self, index: u32) {
-        self.epochs.retain(|(of, ..), _| *of != index);
-        self.offsets.retain(|(of, ..), _| *of != index);
+    /// It reads logs anew and may find less: all if its log dir failed, `only` one of which something was lost by right.
+    pub fn forget(&mut self, index: u32, only: Option<TopicPartition>) {
+        let stays = |(of, _, log): Place| of != index || only.is_some_and(|only| only != log);
+        self.epochs.retain(|(place, ..), _| stays(*place));
+        self.offsets.retain(|(place, _), _| stays(*place));
     }
 
     /// Looks at every group that a server coordinates.
@@ -45,10 +49,11 @@ impl GroupGhost {
         for (log, coordinator) in broker.groups().coordinators() {
             let Some(partition) = broker.topics().partitions.get(log) else { continue };
             self.check_inherited(partition)?;
-            self.check_offsets((index, server.life, log, partition.leader_epoch()), coordinator.committed())?;
+            let place = (index, server.life, log);
+            self.check_offsets((place, partition.leader_epoch()), coordinator.committed())?;
             for (id, group) in coordinator.committed().consumers() {
                 check_group(id, group)?;
-                self.check_epochs((index, server.life), id, group)?;
+                self.check_epochs(place, id, group)?;
             }
             let most = broker.topics().catalog.config.group_members_max as usize;
             if let Some((id, group)) = coordinator.classics().iter().find(|(_, group)| group.size() > most) {
@@ -78,7 +83,7 @@ impl GroupGhost {
     }
 
     /// G7: offsets of topics that stay do not expire while the group has members (G02).
-    fn check_offsets(&mut self, place: (u32, u32, TopicPartition, LeaderEpoch), recorded: &Recorded) -> Checked {
+    fn check_offsets(&mut self, place: (Place, LeaderEpoch), recorded: &Recorded) -> Checked {
         let consumers = recorded.consumers().get(GROUP).filter(|group| !group.members.is_empty());
         let classic = recorded.classics().get(GROUP).filter(|group| !group.members.is_empty());
         let generation = consumers.map(|group| group.epoch).or(classic.map(|group| group.generation));
@@ -93,12 +98,11 @@ impl GroupGhost {
     }
 
     /// G2: a member's epoch only rises while it stays.
-    fn check_epochs(&mut self, (server, life): (u32, u32), id: &Arc<str>, group: &ConsumerGroup) -> Checked {
-        self.epochs.retain(|(of, at, group_id, member), _| {
-            (*of, *at, group_id) != (server, life, id) || group.members.contains_key(member)
-        });
+    fn check_epochs(&mut self, place: Place, id: &Arc<str>, group: &ConsumerGroup) -> Checked {
+        self.epochs
+            .retain(|(at, group_id, member), _| (*at, group_id) != (place, id) || group.members.contains_key(member));
         for (member, found) in &group.members {
-            let key = (server, life, Arc::clone(id), Arc::clone(member));
+            let key = (place, Arc::clone(id), Arc::clone(member));
             let before = self.epochs.insert(key, found.epoch).unwrap_or_default();
             // Below 0 a static member is away.
             if (0..before).contains(&found.epoch) {

@@ -11,7 +11,7 @@ use super::{
     producers,
 };
 use crate::{
-    config::topic::{OFFSETS_TOPIC, TRANSACTIONS_TOPIC},
+    config::topic::TRANSACTIONS_TOPIC,
     controller::{Catalog, image::PartitionRegistration},
     ids::{BrokerId, LeaderEpoch, Offset, RequestId, TopicId, TopicPartition},
     log::Log,
@@ -101,9 +101,9 @@ impl Invariants {
             self.on_elected(server, id);
         }
         self.replication.on_leader(server, id, epoch, leader)?;
-        // It may know less of its groups than when it coordinated them last.
-        if self.is_named(id, OFFSETS_TOPIC) && self.replication.losses.has_lost(|lost| lost == id) {
-            self.groups.forget(index_of(server));
+        // It may know less of the groups in that log than when it coordinated them last.
+        if self.replication.losses.has_lost(|lost| lost == id) {
+            self.groups.forget(index_of(server), Some(id));
         }
         Ok(())
     }
@@ -120,9 +120,9 @@ impl Invariants {
             self.replication.losses.suspect(id, index_of(server), Evidence::InItsLog);
             self.replication.losses.expose(id);
         }
-        // It leads for want of anybody eligible: a replica that was declared gone counts as one that has lost its disk.
+        // It leads for want of anybody eligible: a replica that was declared gone and came back counts as one that crashed.
         let replicas = recovering(server, id).filter(|_| is_suspect).into_iter().flat_map(|decided| &decided.replicas);
-        for gone in replicas.filter(|replica| self.quorum.clearings.unregistered.contains(replica)) {
+        for gone in replicas.filter(|replica| self.quorum.clearings.is_given_up(id, **replica)) {
             self.replication.losses.suspect(id, gone.0 as u32 - 1, Evidence::InItsLog);
         }
     }

@@ -1,7 +1,7 @@
 /** The sentences of `core/invariants.md`, word for word: what the world checks, and what can go wrong in it. */
 export const codesEn = {
   'invariant.R1':
-    'A record acknowledged with acks=all while the ISR held min.insync.replicas is in the log of every later leader, at its offset and byte for byte, unless more replicas lost their storage or were unregistered since than that setting allows for.',
+    'A record acknowledged with acks=all while the ISR held min.insync.replicas is in the log of every later leader, at its offset and byte for byte, unless more replicas lost their storage or came back from being unregistered since than that setting allows for.',
   'invariant.R2':
     'Every running member of ISR and ELR in its registered incarnation has everything that was ever readable.',
   'invariant.R3':

@@ -3,7 +3,7 @@ import type { codesEn } from './codes.en.js';
 
 export const codesZhHans: Record<keyof typeof codesEn, Message> = {
   'invariant.R1':
-    '当 ISR 中至少有 min.insync.replicas 个副本时，以 acks=all 得到确认的消息会出现在此后每一任领导者副本的日志中，位移相同、逐字节一致；除非此后丢失存储或被注销的副本超出该设置所能容忍的数量。',
+    '当 ISR 中至少有 min.insync.replicas 个副本时，以 acks=all 得到确认的消息会出现在此后每一任领导者副本的日志中，位移相同、逐字节一致；除非此后丢失存储或被注销后重新注册的副本超出该设置所能容忍的数量。',
   'invariant.R2': 'ISR 与 ELR 中每个以当前注册身份运行的成员，都拥有曾经可读的全部内容。',
   'invariant.R3':
     '两个副本在各自高水位的较低者之下完全一致；如果它们在某个位移上的领导者纪元相同，那么该位移之前的内容也完全一致。',
