@@ -199,7 +199,7 @@ pub(super) fn read(ask: Ask, body: Bytes, member: &Member) -> Result<Result<Aske
             return Ok(read_change(ask, body, member)?.map(Asked::ChangeVoters));
         }
         Api::BrokerRegistration => {
-            let request = broker_registration::read(decode(ask, body)?, ask.version);
+            let request = broker_registration::read(decode(ask, body)?);
             return Ok(Ok(Asked::Register(Box::new(request))));
         }
         Api::BrokerHeartbeat => return Ok(Ok(Asked::Heartbeat(broker_heartbeat::read(&decode(ask, body)?)))),

@@ -21,9 +21,9 @@ pub struct BrokerRegistrationRequest {
     pub rack: Option<Arc<str>>,
     pub directories: Vec<DirectoryId>,
     pub cordoned_directories: Option<Vec<DirectoryId>>,
-    /// The epoch of the run whose clean end it found in its log dir, -1 for none; `None` where the request's version has
+    /// The epoch of the run whose clean end it found in its log dir, -1 for none, or where the request's version has
     /// no place for it. Any other than the last one's says that what it held may be lost.
-    pub previous_epoch: Option<BrokerEpoch>,
+    pub previous_epoch: BrokerEpoch,
 }
 
 impl<A> Controller<A> {
@@ -68,16 +68,14 @@ impl<A> Controller<A> {
                 record.in_controlled_shutdown = broker.is_some_and(|broker| broker.in_controlled_shutdown);
             }
             None => {
-                let last_epoch = existing.map_or(-2, |(_, epoch)| epoch);
-                let was_clean = request.previous_epoch.is_none_or(|epoch| epoch == last_epoch);
+                let was_clean = existing.is_some_and(|(_, epoch)| epoch == request.previous_epoch);
                 draft.clean_up_after(request.broker, (!was_clean).then_some(&request.directories));
             }
         }
         let epoch = record.broker_epoch;
         draft.push(MetadataRecord::RegisterBroker(record));
         let decision = draft.decision(Ok(epoch));
-        let next_offset = moment.next_offset + decision.records.len() as Offset - 1;
-        self.heartbeats.register(request.broker, epoch, Moment { next_offset, ..moment });
+        self.heartbeats.register(request.broker, epoch, moment.next_offset + decision.records.len() as Offset - 1);
         decision
     }
 
@@ -92,8 +90,15 @@ impl<A> Controller<A> {
         };
         let broker_epoch = broker.epoch;
         let mut draft = self.draft();
-        // No partition waits for one that is declared gone.
-        draft.take_from_partitions(id, |_, _| true);
+        // R1: it stays eligible. It may be the only one that has all, and only an unclean election gives that up: where a topic
+        // allows one, it need not wait for the next round.
+        for waiting in draft.partitions_where(|(_, partition)| partition.eligible.contains(&id)) {
+            if let Some(mut edit) = draft.edit(waiting) {
+                edit.without = Some(id);
+                draft.carry_out(edit);
+            }
+        }
+        draft.take_from_partitions(id, |_, _| false);
         draft.push(MetadataRecord::UnregisterBroker(UnregisterBrokerRecord { broker_id: id, broker_epoch }));
         let decision = draft.decision(Ok(()));
         self.heartbeats.forget(id);

@@ -37,7 +37,7 @@ pub struct HeartbeatReply {
 #[derive(Clone, Debug)]
 struct Session {
     epoch: BrokerEpoch,
-    /// `None`: it was told to leave, and another run may take its place at once.
+    /// `None`: it has sent no heartbeat yet or was told to leave, and another run may take its place at once.
     last_contact: Option<Instant>,
     metadata_offset: Offset,
     /// The last record of its registration, or a later one.
@@ -75,22 +75,18 @@ impl Heartbeats {
     pub fn begin(&mut self, image: &Image, moment: Moment) {
         self.clear();
         for broker in image.brokers().values() {
-            self.register(broker.id, broker.epoch, Moment { next_offset: moment.next_offset - 1, ..moment });
-            if let Some(session) = self.sessions.get_mut(&broker.id).filter(|_| broker.is_fenced) {
-                session.last_contact = None;
+            self.register(broker.id, broker.epoch, moment.next_offset - 1);
+            if let Some(session) = self.sessions.get_mut(&broker.id).filter(|_| !broker.is_fenced) {
+                session.last_contact = Some(moment.now);
             }
         }
     }
 
-    /// `at.next_offset` is where the registration's last record is.
-    pub fn register(&mut self, broker: BrokerId, epoch: BrokerEpoch, at: Moment) {
-        let session = Session {
-            epoch,
-            last_contact: Some(at.now),
-            metadata_offset: -1,
-            registered_at: at.next_offset,
-            leaves_at: None,
-        };
+    /// Only a heartbeat begins a session, or prolongs it.
+    pub fn register(&mut self, broker: BrokerId, epoch: BrokerEpoch, registered_at: Offset) {
+        let same_run = self.sessions.get(&broker).filter(|session| session.epoch == epoch);
+        let last_contact = same_run.and_then(|session| session.last_contact);
+        let session = Session { epoch, last_contact, metadata_offset: -1, registered_at, leaves_at: None };
         self.sessions.insert(broker, session);
     }
 
@@ -121,8 +117,8 @@ impl Heartbeats {
 
     /// The record that every active broker has followed to.
     fn lowest_active(&self, image: &Image) -> Offset {
-        let active = image.brokers().values().filter(|broker| broker.is_active());
-        let offsets = active.filter_map(|broker| self.sessions.get(&broker.id));
+        let unfenced = image.brokers().values().filter(|broker| !broker.is_fenced);
+        let offsets = unfenced.filter_map(|broker| self.sessions.get(&broker.id));
         offsets
             .filter(|session| session.leaves_at.is_none())
             .map(|session| session.metadata_offset)

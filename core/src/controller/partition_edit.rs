@@ -133,6 +133,9 @@ impl PartitionEdit {
     }
 
     /// Who was in sync when the set fell below its least size has all that was committed since.
+    ///
+    /// Differs from Kafka, where a replica that is moved away stays eligible: it deletes its log, and would lead with nothing
+    /// if it were brought back.
     fn find_eligible(&mut self, terms: &Terms<'_>) {
         if !terms.is_elr_enabled {
             return;
@@ -143,7 +146,6 @@ impl PartitionEdit {
         }
         let mut eligible: SortedSet<_> = self.eligible.iter().chain(&self.current.in_sync).copied().collect();
         eligible.retain(|replica| !self.in_sync.contains(replica) && self.lost != Some(*replica));
-        // Differs from Kafka. Who is reassigned away deletes its log, and would lead with nothing if it were brought back.
         eligible.retain(|replica| self.replicas.contains(replica));
         self.eligible = eligible.into_iter().collect();
     }
@@ -204,10 +206,11 @@ impl PartitionEdit {
     }
 
     /// Where nobody is in sync or eligible, the leader that was last has as much as anyone.
+    ///
+    /// Differs from Kafka, whose request fails where a move that was taken back has taken the last leader away.
     fn last_known_leader(&self, terms: &Terms<'_>) -> Option<BrokerId> {
         let nobody = self.in_sync.is_empty() && self.eligible.is_empty();
         match self.current.last_known_eligible[..] {
-            // A reassignment that was taken back may have taken it away.
             [last] if !self.replicas.contains(&last) => None,
             [last] if terms.is_elr_enabled && nobody && self.is_there(terms, last) => Some(last),
             _ => None,

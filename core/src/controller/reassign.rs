@@ -85,9 +85,9 @@ impl Draft<'_> {
             None => reverted(edit, asked)?,
             Some(replicas) => {
                 check_assignment(&self.image, replicas, None)?;
-                let is_changed = replicas.len() != original(&edit).len();
-                if is_changed && !may_change_factor {
-                    let (from, to) = (original(&edit).len(), replicas.len());
+                // What counts is where a move that is under way would end.
+                let (from, to) = (edit.replicas.len().saturating_sub(edit.removing.len()), replicas.len());
+                if from != to && !may_change_factor {
                     let why = format!("The replication factor is changed from {from} to {to}");
                     return Err(Refused::new(ErrorCode::InvalidReplicationFactor, why));
                 }

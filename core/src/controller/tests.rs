@@ -182,7 +182,7 @@ fn broker(id: i32) -> BrokerRegistrationRequest {
         rack: None,
         directories: vec![DirectoryId(uuid(id))],
         cordoned_directories: None,
-        previous_epoch: Some(-1),
+        previous_epoch: -1,
     }
 }
 

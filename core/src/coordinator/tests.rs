@@ -259,7 +259,7 @@ impl TopicView for OneTopic {
 #[test]
 fn a_static_member_that_is_away_has_its_session_whatever_it_was_to_give_up() {
     let mut stage = Stage::new();
-    for (member, epoch) in [("a", 0), ("b", 0), ("a", 1), ("a", AWAY)] {
+    for (member, epoch) in [("a", 0), ("b", 0), ("a", 2), ("a", AWAY)] {
         let (instance, topics) = (Some(member.into()), Some(vec!["t".into()]));
         let beating = Beating {
             member: member.into(),
@@ -361,4 +361,18 @@ fn a_long_group_id_is_not_written_without_end() {
     };
     let mut commit = |count| stage.coordinator.commit(at(0), &id, committing, vec![offset.clone(); count]).err();
     assert_eq!((commit(300), commit(200)), (Some(ErrorCode::InvalidCommitOffsetSize), None));
+}
+
+#[test]
+fn for_more_to_give_up_a_member_has_more_time_and_for_the_same_it_has_not() {
+    use super::group::consumer::ConsumerMember;
+    let mut member = ConsumerMember::default();
+    member.metadata.rebalance_timeout = 10_000;
+    let mut sessions = Sessions::new(Duration::from_secs(45));
+    for (seconds, kept, deadline) in [(0, 2, 10), (3, 2, 10), (6, 1, 16)] {
+        [member.assigned, member.revoking] = [0..kept, kept..3]
+            .map(|some| some.map(|partition| TopicPartition { topic: TopicId([1; 16]), partition }).collect());
+        sessions.see(at(seconds).monotonic, &"m".into(), &member);
+        assert_eq!(sessions.next_deadline(), Some(at(deadline).monotonic));
+    }
 }

@@ -5,6 +5,7 @@ mod apache;
 mod cluster;
 mod console;
 mod consumer;
+mod controller;
 mod dump;
 mod dump_log;
 mod metadata_log;

@@ -8,6 +8,8 @@
 //! - 1 whether the number of replicas may change
 //!
 //! Differs from Kafka
+//! - A move that takes the place of another adds and removes what it needs to. Kafka keeps the other's list where its own is
+//!   empty, and may remove a replica that was asked to stay.
 //! - A refusal quotes 249 bytes of a topic's name at most.
 
 use std::sync::Arc;

@@ -21,11 +21,8 @@
 //!   the consumer protocol cannot leave.
 //! - What a cooperative member may still read when its group becomes a consumer group is given to nobody else before it has joined
 //!   without; Kafka gives it at once.
-//! - A member that is giving up partitions is told of more to give up only once it has, and in its next epoch; Kafka keeps the
-//!   epoch, and tells at once of topics that the member has left.
 //! - A static member may join again under its own member id, as when an answer was lost; Kafka says UNRELEASED_INSTANCE_ID.
-//! - A static member that is back commits in its new epoch only; Kafka takes older ones for the partitions that it has kept.
-//! - A new group's first epoch is 1; Kafka's is 2.
+//! - A member that subscribes to nothing changes nothing for the others. Kafka's range assignor may then give them nothing.
 //! - A group has 10,000 members at most, and a coordinator as many groups.
 
 use std::sync::Arc;

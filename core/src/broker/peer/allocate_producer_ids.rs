@@ -2,8 +2,8 @@
 //!
 //! Behaviour
 //! - A broker asks the active controller for a block of producer ids (KIP-730), and gives them out one by one.
-//! - Of an epoch that is not its registration's it is STALE_BROKER_EPOCH; of nobody who is registered
-//!   BROKER_ID_NOT_REGISTERED; to who is not the active controller NOT_CONTROLLER.
+//! - Of an epoch that is not its registration's, or of nobody who is registered, it is STALE_BROKER_EPOCH;
+//!   to who is not the active controller NOT_CONTROLLER.
 //!
 //! Versions
 //! - 0 there is no other

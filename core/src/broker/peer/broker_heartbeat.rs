@@ -3,14 +3,15 @@
 //! Behaviour
 //! - A broker tells the active controller that it lives, how far it has followed the metadata log, and whether it wants to
 //!   be fenced or to stop (KIP-631); it hears whether it has caught up, is fenced, and may stop.
-//! - Of an epoch that is not its registration's it is STALE_BROKER_EPOCH, of nobody who is registered
-//!   BROKER_ID_NOT_REGISTERED; to who is not the active controller NOT_CONTROLLER.
+//! - Of an epoch that is not its registration's, or of nobody who is registered, it is STALE_BROKER_EPOCH; to
+//!   who is not the active controller NOT_CONTROLLER.
 //!
 //! Versions
 //! - 1 log dirs that failed (KIP-858) · 2 log dirs that take no more partitions (KIP-1066)
 //!
 //! Differs from Kafka
-//! - Nothing a peer can see.
+//! - To a controller that took over, a broker has caught up once it has the log as it was then; in Kafka, its own registration.
+//! - Who is to stop waits until all others have heard of that. The heartbeat that unfences one counts; in Kafka only its next.
 
 use kafka_wire::{BrokerHeartbeatRequest, BrokerHeartbeatResponse};
 use kafka_wire_core::Uuid;

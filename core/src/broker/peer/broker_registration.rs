@@ -11,7 +11,7 @@
 //!   features whose lowest level is 0
 //!
 //! Differs from Kafka
-//! - Nothing a peer can see.
+//! - A run that was told to stop makes room for the next at once. Kafka waits until its session is over.
 
 use kafka_wire::{
     BrokerRegistrationRequest as Request, BrokerRegistrationResponse,
@@ -27,7 +27,7 @@ use crate::{
     record::internal::metadata::{Endpoint, SupportedFeature},
 };
 
-pub(super) fn read(request: Request, version: i16) -> BrokerRegistrationRequest {
+pub(super) fn read(request: Request) -> BrokerRegistrationRequest {
     let listeners = request.listeners.iter().map(|listener| Endpoint {
         name: (&*listener.name).into(),
         host: (&*listener.host).into(),
@@ -49,7 +49,7 @@ pub(super) fn read(request: Request, version: i16) -> BrokerRegistrationRequest 
         directories: request.log_dirs.iter().map(|id| DirectoryId(id.to_bytes())).collect(),
         // No version has a place for it.
         cordoned_directories: None,
-        previous_epoch: (version >= 3).then_some(request.previous_broker_epoch),
+        previous_epoch: request.previous_broker_epoch,
     }
 }
 
@@ -83,7 +83,7 @@ pub(super) fn request(registration: &BrokerRegistrationRequest) -> Request {
     (request.listeners, request.features) = (listeners.collect(), features.collect());
     request.rack = registration.rack.as_deref().map(StrBytes::from);
     request.log_dirs = registration.directories.iter().map(|id| Uuid::from_bytes(id.0)).collect();
-    request.previous_broker_epoch = registration.previous_epoch.unwrap_or(-1);
+    request.previous_broker_epoch = registration.previous_epoch;
     request
 }
 

@@ -138,7 +138,7 @@ fn an_unregistered_broker_is_forgotten_and_in_no_set() {
 }
 
 #[test]
-fn no_partition_waits_for_an_unregistered_broker() {
+fn an_unregistered_broker_stays_eligible() {
     let mut cluster = Cluster::of(2);
     let topic = cluster.assigned("t", &[&[1, 2]]);
     cluster.set(ConfigResource::topic("t"), "min.insync.replicas", "2").unwrap();
@@ -146,7 +146,7 @@ fn no_partition_waits_for_an_unregistered_broker() {
     assert_eq!(cluster.state(topic, 0), (Some(1), vec![1], vec![2]));
     let decision = cluster.controller.unregister_broker(BrokerId(2));
     cluster.carry_out(decision).1.unwrap();
-    assert_eq!(cluster.state(topic, 0), (Some(1), vec![1], vec![]));
+    assert_eq!(cluster.state(topic, 0), (Some(1), vec![1], vec![2]));
 }
 
 #[test]

@@ -56,7 +56,7 @@ fn below_the_least_size_who_goes_stays_eligible_and_leads_when_it_is_back() {
 /// Registers the broker's next run.
 fn restart(cluster: &mut Cluster, id: i32, previous_epoch: BrokerEpoch) {
     let incarnation = IncarnationId(uuid(100 + cluster.log.len() as i32));
-    let request = BrokerRegistrationRequest { incarnation, previous_epoch: Some(previous_epoch), ..broker(id) };
+    let request = BrokerRegistrationRequest { incarnation, previous_epoch, ..broker(id) };
     cluster.wait(10_000);
     cluster.register(&request).expect("its session is over");
 }

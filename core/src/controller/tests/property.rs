@@ -64,7 +64,7 @@ fn hear(cluster: &mut Cluster, ask: &Ask) {
         Ask::Register { id, run, was_clean } => {
             let request = BrokerRegistrationRequest {
                 incarnation: IncarnationId(uuid(id * 10 + run)),
-                previous_epoch: Some(if *was_clean { epoch(*id) } else { -1 }),
+                previous_epoch: if *was_clean { epoch(*id) } else { -1 },
                 ..broker(*id)
             };
             let decision = cluster.controller.register_broker(moment, &request);

@@ -304,7 +304,7 @@ fn a_static_member_changes_its_protocol_both_ways() {
 fn compaction_leaves_a_member_what_it_has_though_it_said_something_new_of_itself() {
     // G8
     let mut stage = Stage::new();
-    for (epoch, rack) in [(0, "a"), (1, "b")] {
+    for (epoch, rack) in [(0, "a"), (2, "b")] {
         stage.beat(&Beating { rack: Some(rack.into()), ..beating("m", epoch, &[]) }).unwrap();
         stage.settle(0);
     }

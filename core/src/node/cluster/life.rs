@@ -98,7 +98,7 @@ impl Cluster {
             rack: Some(catalog.started_config().rack.as_str()).filter(|rack| !rack.is_empty()).map(Into::into),
             directories: vec![self.directory],
             cordoned_directories: None,
-            previous_epoch: Some(broker.topics().dir.previous_broker_epoch()),
+            previous_epoch: broker.topics().dir.previous_broker_epoch(),
         }
     }
 

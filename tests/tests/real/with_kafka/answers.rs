@@ -5,6 +5,7 @@
 mod access;
 mod both;
 mod configs;
+mod drawn;
 mod fetch;
 mod frames;
 mod groups;

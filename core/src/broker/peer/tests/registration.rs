@@ -17,7 +17,7 @@ pub(super) fn registration() -> BrokerRegistrationRequest {
         rack: Some("a".into()),
         directories: vec![DirectoryId([6; 16])],
         cordoned_directories: None,
-        previous_epoch: Some(11),
+        previous_epoch: 11,
     }
 }
 
@@ -51,10 +51,6 @@ fn a_broker_registers_and_lives() {
 }
 
 #[test]
-fn an_older_registration_says_nothing_of_the_run_before() {
-    let request = broker_registration::request(&registration());
-    for version in Api::BrokerRegistration.served() {
-        let read = broker_registration::read(request.clone(), version);
-        assert_eq!(read.previous_epoch, (version >= 3).then_some(11));
-    }
+fn a_registration_that_says_nothing_of_the_run_before_shows_no_clean_end() {
+    assert_eq!(broker_registration::read(Default::default()).previous_epoch, -1);
 }

@@ -49,9 +49,9 @@ impl<'a> Draft<'a> {
         self.push(OffsetsRecord::ConsumerGroupTargetAssignmentMetadata { group, value: Some(value) });
     }
 
-    /// There is something to assign anew.
+    /// There is something to assign anew. In epoch 1 a new group has assigned nothing.
     pub fn raise_epoch(&mut self, metadata_hash: i64) {
-        self.set_epoch(self.group.epoch.saturating_add(1), metadata_hash);
+        self.set_epoch(self.group.epoch.max(1).saturating_add(1), metadata_hash);
     }
 
     pub fn set_epoch(&mut self, epoch: i32, metadata_hash: i64) {

@@ -81,7 +81,8 @@ pub(super) fn advance(
 ) -> ConsumerMember {
     let before = draft.group.members.get(member).map(|member| &member.metadata);
     let (named, regex) = before.map_or((&[][..], &None), |it| (&it.subscribed_topic_names, &it.subscribed_topic_regex));
-    let mut has_changed = metadata.subscribed_topic_names != named || metadata.subscribed_topic_regex != *regex;
+    let has_resubscribed = metadata.subscribed_topic_names != named || metadata.subscribed_topic_regex != *regex;
+    let mut has_changed = has_resubscribed;
     if before != Some(&metadata) {
         let assignor = preferred_assignor(&draft.group);
         draft.set_metadata(member, metadata);
@@ -97,7 +98,8 @@ pub(super) fn advance(
         set_targets(draft, topics);
     }
     let standing = draft.group.members.get(member).cloned().unwrap_or_default();
-    let next = reconcile(&draft.group, (member, &standing), owned);
+    let resubscribed = has_resubscribed.then(|| read_by(&standing, &subscribed(&draft.group, topics)));
+    let next = reconcile(&draft.group, (member, &standing), owned, resubscribed);
     if next != standing {
         draft.set_standing(member, &next);
     }
@@ -148,21 +150,21 @@ fn check_released(group: &ConsumerGroup, member: &str, (instance, holder): (&str
     Err(Refusal::new(ErrorCode::UnreleasedInstanceId, why))
 }
 
-/// A static member is back: it takes the target of who it was, and has nothing yet.
+/// A static member is back: it takes the target of who it was, and what was kept for it while it was away.
 pub(super) fn take_place(draft: &mut Draft<'_>, member: &MemberId, holder: &MemberId) {
     let Some(before) = draft.group.members.get(holder).cloned() else { return };
     let target = draft.group.targets.get(holder).cloned().unwrap_or_default();
     draft.remove_member(holder);
     draft.set_metadata(member, before.metadata);
     draft.set_target(member, &target);
-    draft.set_standing(member, &ConsumerMember::default());
+    let (assigned, given_in) =
+        if before.epoch == AWAY { (before.assigned, before.given_in) } else { Default::default() };
+    draft.set_standing(member, &ConsumerMember { assigned, given_in, ..ConsumerMember::default() });
 }
 
 /// Its answer may have been lost, so that it says the epoch before; then it has no more than it was given (G2).
 fn check_epoch(member: &ConsumerMember, said: i32, owned: Option<&Assigned>) -> Result<(), Refusal> {
-    // What the lost answer told it to give up is still its own.
-    let is_its_own = |partition| member.assigned.contains(partition) || member.revoking.contains(partition);
-    let has_less = || owned.is_some_and(|owned| owned.iter().all(is_its_own));
+    let has_less = || owned.is_some_and(|owned| owned.iter().all(|partition| member.assigned.contains(partition)));
     let fenced = |size: &str| {
         let why = format!(
             "The consumer group member has a {size} member epoch ({said}) than the one known by the group coordinator \
@@ -199,7 +201,7 @@ fn updated(before: &ConsumerGroupMemberMetadataValue, beating: &Beating) -> Cons
 }
 
 /// Of the topics that any member subscribes to: their ids, and how many partitions they have. Never 0, which stands for none.
-fn metadata_hash(group: &ConsumerGroup, topics: &dyn TopicView) -> i64 {
+pub(super) fn metadata_hash(group: &ConsumerGroup, topics: &dyn TopicView) -> i64 {
     let mut hash = 0xcbf2_9ce4_8422_2325_u64;
     for (name, (id, partitions)) in subscribed(group, topics) {
         for byte in name.bytes().chain(id.0).chain(partitions.to_be_bytes()) {
@@ -225,17 +227,20 @@ fn subscribed(group: &ConsumerGroup, topics: &dyn TopicView) -> SortedMap<Arc<st
     there
 }
 
+fn read_by(member: &ConsumerMember, there: &SortedMap<Arc<str>, (TopicId, i32)>) -> SortedSet<TopicId> {
+    let named = member.metadata.subscribed_topic_names.iter().filter_map(|name| Some(there.get(name)?.0));
+    let matching = there.iter().filter(|(name, _)| member.pattern.as_ref().is_some_and(|it| it.matches(name)));
+    named.chain(matching.map(|(_, (topic, _))| *topic)).collect()
+}
+
 /// Says anew who is to have what (G4).
 fn set_targets(draft: &mut Draft<'_>, topics: &dyn TopicView) {
     let there = subscribed(&draft.group, topics);
     let none = Assigned::new();
     let subscriber = |(id, member): (&MemberId, &ConsumerMember)| {
-        let named = member.metadata.subscribed_topic_names.iter().filter_map(|name| Some(there.get(name)?.0));
-        let matching = there.iter().filter(|(name, _)| member.pattern.as_ref().is_some_and(|it| it.matches(name)));
-        let topics = named.chain(matching.map(|(_, (topic, _))| *topic));
         let before = draft.group.targets.get(id).unwrap_or(&none).clone();
         let instance = member.metadata.instance_id.clone();
-        (Arc::clone(id), Subscriber { instance, topics: topics.collect(), before })
+        (Arc::clone(id), Subscriber { instance, topics: read_by(member, &there), before })
     };
     let subscribers: SortedMap<MemberId, Subscriber> = draft.group.members.iter().map(subscriber).collect();
     let targets = assign(&preferred_assignor(&draft.group), &subscribers, &there.values().copied().collect());

@@ -1,8 +1,8 @@
 //! Members go: they say so, are silent for too long, or do not give up what they are to.
 
-use super::{AWAY, Assigned, ConsumerGroup, ConsumerMember, draft::Draft};
+use super::{AWAY, Assigned, ConsumerGroup, ConsumerMember, draft::Draft, heartbeat::metadata_hash};
 use crate::{
-    coordinator::{GroupId, MemberId, Refusal},
+    coordinator::{GroupId, MemberId, Refusal, TopicView},
     error::ErrorCode,
     record::internal::OffsetsRecord,
 };
@@ -37,7 +37,15 @@ pub(in crate::coordinator) fn go_away(
     (member, found): (&MemberId, &ConsumerMember),
 ) -> Vec<OffsetsRecord> {
     let mut draft = Draft::new(id, group);
-    let away = ConsumerMember { epoch: AWAY, previous_epoch: found.epoch, revoking: Assigned::new(), ..found.clone() };
+    // Its next run counts from epoch 0, and has had them all the time.
+    let given_in = found.assigned.iter().map(|partition| (*partition, 0)).collect();
+    let away = ConsumerMember {
+        epoch: AWAY,
+        previous_epoch: found.epoch,
+        revoking: Assigned::new(),
+        given_in,
+        ..found.clone()
+    };
     draft.set_standing(member, &away);
     draft.records
 }
@@ -46,10 +54,14 @@ pub(in crate::coordinator) fn go_away(
 pub(in crate::coordinator) fn remove(
     (id, group): (&GroupId, &ConsumerGroup),
     members: &[MemberId],
+    topics: &dyn TopicView,
 ) -> Vec<OffsetsRecord> {
     let mut draft = Draft::new(id, group);
     members.iter().for_each(|member| draft.remove_member(member));
-    let hash = draft.group.metadata_hash;
+    let hash = metadata_hash(&draft.group, topics);
     draft.raise_epoch(hash);
+    if draft.group.members.is_empty() {
+        draft.set_assignment_epoch();
+    }
     draft.records
 }

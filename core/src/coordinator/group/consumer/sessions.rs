@@ -12,9 +12,9 @@ use crate::{
 #[derive(Clone, Copy, Debug)]
 struct Session {
     until: Instant,
-    /// In which epoch it came to owe something, and by when: to give up what it must; or, of a classic member, to join again or
-    /// to ask for its assignment.
-    owes: Option<(i32, Instant)>,
+    /// How many partitions it was left with when it came to owe something, and by when: to give up the others; or, of a classic
+    /// member, to join again or to ask for its assignment.
+    owes: Option<(usize, Instant)>,
 }
 
 #[derive(Clone, Debug)]
@@ -53,11 +53,12 @@ impl Sessions {
 
     /// It has sent a ConsumerGroupHeartbeat, or a JoinGroup.
     pub fn see(&mut self, now: Instant, id: &MemberId, member: &ConsumerMember) {
-        let anew = (member.epoch, now + time::span(member.metadata.rebalance_timeout));
+        let anew = (member.assigned.len(), now + time::span(member.metadata.rebalance_timeout));
         let owes = match self.members.get(id).and_then(|session| session.owes) {
             _ if member.classic().is_some() => Some(anew),
             _ if member.revoking.is_empty() => None,
-            Some((epoch, by)) if epoch == member.epoch => Some((epoch, by)),
+            // For more to give up it has more time.
+            Some((left, by)) if left == member.assigned.len() => Some((left, by)),
             _ => Some(anew),
         };
         self.members.insert(Arc::clone(id), Session { until: now + self.timeout_of(member), owes });
@@ -78,7 +79,7 @@ impl Sessions {
     /// A classic member is told to join again. Its time runs from when it was first told (L7).
     pub fn await_join(&mut self, now: Instant, id: &str, member: &ConsumerMember) {
         if let Some(session) = self.members.get_mut(id) {
-            session.owes.get_or_insert((member.epoch, now + time::span(member.metadata.rebalance_timeout)));
+            session.owes.get_or_insert((member.assigned.len(), now + time::span(member.metadata.rebalance_timeout)));
         }
     }
 

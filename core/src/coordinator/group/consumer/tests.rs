@@ -89,7 +89,7 @@ impl Stage {
     fn expire(&mut self, index: usize) {
         let id = Arc::clone(&self.clients[index].id);
         if self.group.members.contains_key(&id) {
-            let records = remove((&self.id, &self.group), &[id]);
+            let records = remove((&self.id, &self.group), &[id], &self.topics);
             self.decide(&records);
         }
         (self.clients[index].epoch, self.clients[index].owned) = (0, Assigned::new());
@@ -174,7 +174,7 @@ fn who_did_not_hear_that_there_is_more_to_give_up_is_not_fenced() {
     [0, 1, 0, 2].into_iter().for_each(|index| stage.beat(index, false).unwrap());
     let before = stage.clients[0].owned.len();
     stage.beat(0, true).unwrap();
-    assert!(stage.group.members[&stage.clients[0].id].epoch > stage.clients[0].epoch);
+    assert!(stage.group.members[&stage.clients[0].id].assigned.len() < before);
     stage.beat(0, false).unwrap();
     assert!(stage.clients[0].owned.len() < before);
 }

@@ -1,5 +1,5 @@
-//! Members of the consumer protocol (KIP-848) that come back, commit late, and are sent away. Each side counts epochs in its own
-//! way, so that only what becomes of a request is compared.
+//! Members of the consumer protocol (KIP-848) that come back, commit late, and are sent away. Kafka assigns a little after it has
+//! answered, so that only what becomes of a request is compared.
 
 use std::{collections::BTreeMap, thread::sleep, time::Duration};
 

@@ -20,7 +20,7 @@ use ottla_tests::client::RawClient;
 
 use super::{show, with};
 
-const PATIENCE: Duration = Duration::from_secs(120);
+pub const PATIENCE: Duration = Duration::from_secs(120);
 
 /// A request that has an answer, both of which can be shown.
 pub trait Ask: RequestResponsePair<Response: Clone + Debug> + Debug {}
@@ -221,7 +221,7 @@ impl Side {
     }
 }
 
-fn decoded<R: Ask>(version: i16, mut answer: Bytes) -> Outcome<R::Response> {
+pub fn decoded<R: Ask>(version: i16, mut answer: Bytes) -> Outcome<R::Response> {
     let version = ApiVersion::new(version);
     let whole = answer.clone();
     answer.advance(4);

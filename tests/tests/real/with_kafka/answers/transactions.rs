@@ -29,7 +29,7 @@ const GROUP: &str = "strangers";
 /// Of each side, by its name.
 type Ids = BTreeMap<&'static str, i64>;
 
-fn init(id: &str) -> InitProducerIdRequest {
+pub(super) fn init(id: &str) -> InitProducerIdRequest {
     with(|request: &mut InitProducerIdRequest| {
         (request.transactional_id, request.transaction_timeout_ms) = (Some(text(id)), 60_000);
     })
@@ -55,7 +55,7 @@ pub(super) fn begin(both: &mut Both, id: &str) -> Ids {
     [&mut both.kafka, &mut both.ours].map(begin_one).into_iter().collect()
 }
 
-fn adding(id: &str, producer: i64, epoch: i16, partition: i32) -> AddPartitionsToTxnRequest {
+pub(super) fn adding(id: &str, producer: i64, epoch: i16, partition: i32) -> AddPartitionsToTxnRequest {
     with(|request: &mut AddPartitionsToTxnRequest| {
         request.v3_and_below_transactional_id = text(id);
         (request.v3_and_below_producer_id, request.v3_and_below_producer_epoch) = (producer, epoch);
@@ -66,14 +66,14 @@ fn adding(id: &str, producer: i64, epoch: i16, partition: i32) -> AddPartitionsT
     })
 }
 
-fn ending(id: &str, producer: i64, epoch: i16, committed: bool) -> EndTxnRequest {
+pub(super) fn ending(id: &str, producer: i64, epoch: i16, committed: bool) -> EndTxnRequest {
     with(|request: &mut EndTxnRequest| {
         (request.transactional_id, request.committed) = (text(id), committed);
         (request.producer_id, request.producer_epoch) = (producer, epoch);
     })
 }
 
-fn producing(id: Option<&str>, producer: i64, epoch: i16, sequence: i32) -> ProduceRequest {
+pub(super) fn producing(id: Option<&str>, producer: i64, epoch: i16, sequence: i32) -> ProduceRequest {
     let batch = batch_at(1_000, &[b"one"]).from_producer(producer, epoch, sequence);
     let records = batch.with(|batch| batch.attributes = 1 << 4).bytes();
     with(|request: &mut ProduceRequest| {

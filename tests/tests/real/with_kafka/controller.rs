@@ -1,0 +1,130 @@
+//! Our controller's decisions beside those of Apache Kafka's, in drawn histories of four brokers.
+//!
+//! ```text
+//! a request ──▶ ours ──▶ records ──▶ the log that both follow
+//!     └───────▶ Kafka's ──▶ records, which are only compared by what they would make of the cluster
+//! ```
+//! So one difference begets no other. Those that are meant are in `meant.rs`, and each of them must be met.
+
+mod brokers;
+mod history;
+mod meant;
+mod operator;
+
+use std::{collections::BTreeMap, path::Path};
+
+use ottla_core::{
+    controller::{ELIGIBLE_LEADER_REPLICAS, Image},
+    decider::Decided,
+    record::internal::MetadataRecord,
+};
+use ottla_tests::effort::Effort;
+
+use self::{
+    brokers::BROKERS,
+    history::{History, Step},
+    meant::Meant,
+};
+use crate::tools::{kafka, run};
+
+/// Beyond the first hundred: one with a difference that is rare, and one that failed.
+const RARE: [u64; 2] = [485, 622];
+const DRAWS: usize = 200;
+
+fn drawn(seed: u64) -> History {
+    let mut history = History::new(seed);
+    for broker in BROKERS {
+        history.register(broker);
+        history.heartbeat(&history.alive(broker));
+    }
+    for _ in 0..DRAWS {
+        let (broker, topic, partition) =
+            (history.one_of(&BROKERS), history.one_of(&["a", "b"]), history.one_of(&[0, 0, 1]));
+        match history.rng.below(100) {
+            0..30 => history.any_heartbeat(broker),
+            30..44 => history.register(broker),
+            44..50 => history.silence(broker),
+            50..52 => history.unregister(broker),
+            52 => history.fail_over(),
+            53 => history.feature(),
+            54..56 => history.configure(""),
+            _ if history.image().topic_named(topic).is_none() => history.create(topic),
+            56..60 => history.configure(topic),
+            60..64 => history.grow(topic, 2),
+            64..68 => history.elect(topic, partition),
+            68..76 => history.reassign(topic, partition),
+            _ => history.alter(topic, partition),
+        }
+    }
+    history
+}
+
+/// What becomes of `before` by records in hexadecimal digits.
+fn applied(before: &Image, records: &str) -> Image {
+    let mut image = before.clone();
+    for digits in records.split_whitespace() {
+        let bytes: Vec<u8> =
+            (0..digits.len()).step_by(2).map(|at| u8::from_str_radix(&digits[at..at + 2], 16).unwrap()).collect();
+        image.apply(&MetadataRecord::decode(&bytes).expect("a record"), 0);
+    }
+    image
+}
+
+/// The differences of one step.
+///
+/// # Errors
+/// The first that is not meant.
+fn differences(step: &Step, said: &str) -> Result<Vec<Meant>, String> {
+    let (reply, records) = said.split_once('|').expect("a reply and records");
+    if reply != step.reply {
+        let meant = Meant::of_reply(step, reply).ok_or_else(|| format!("ours: {}\nKafka: {reply}", step.reply))?;
+        return Ok(vec![meant]);
+    }
+    let after = applied(&step.before, records);
+    let [ours, theirs] = [&step.after, &after].map(|image| {
+        let brokers =
+            image.brokers().values().map(|one| (one.id, one.epoch, one.is_fenced, one.in_controlled_shutdown));
+        let partitions = image.topics().partitions().count();
+        (brokers.collect::<Vec<_>>(), partitions, image.configs(), image.feature_level(ELIGIBLE_LEADER_REPLICAS))
+    });
+    if ours != theirs {
+        return Err(format!("ours: {ours:?}\nKafka: {theirs:?}"));
+    }
+    let mut met = Vec::new();
+    for topic in step.after.topics().iter() {
+        for (index, ours) in topic.partitions().iter() {
+            // By its name: each draws its own id for a new topic.
+            let [before, theirs] =
+                [&step.before, &after].map(|image| image.topic_named(topic.name())?.partitions().get(index));
+            if theirs != Some(ours) {
+                let meant =
+                    before.zip(theirs).and_then(|(before, theirs)| Meant::of_partition(step, before, ours, theirs));
+                met.push(meant.ok_or_else(|| format!("before: {before:?}\nours: {ours:?}\nKafka: {theirs:?}"))?);
+            }
+        }
+    }
+    Ok(met)
+}
+
+#[test]
+fn our_controller_decides_as_that_of_apache_kafka() {
+    let count = if Effort::asked() == Effort::Full { 3_000 } else { 100 };
+    let seeds = || (0..count).chain(RARE);
+    // Each is drawn twice: thousands are too large to keep.
+    let script: String = seeds().map(|seed| drawn(seed).script).collect();
+    let program = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/real/with_kafka/controller/Decide.java");
+    let said = run(&mut kafka(program.to_str().unwrap()), script.as_bytes()).expect_success();
+    let mut said = std::str::from_utf8(&said).unwrap().lines();
+    let (mut steps, mut met) = (0, BTreeMap::new());
+    for seed in seeds() {
+        for (at, step) in drawn(seed).steps.iter().enumerate() {
+            let found = differences(step, said.next().expect("a line for each request"));
+            for meant in found.unwrap_or_else(|what| panic!("seed {seed}, step {at}: {}\n{what}", step.request)) {
+                met.entry(meant).or_insert((0, seed)).0 += 1;
+            }
+            steps += 1;
+        }
+    }
+    println!("{steps} decisions; how often each difference was met, and in which seed first: {met:?}");
+    assert_eq!(met.into_keys().collect::<Vec<_>>(), Meant::ALL);
+}
