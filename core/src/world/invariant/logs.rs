@@ -32,11 +32,11 @@ impl Invariants {
                 }
                 let result = self.ghost(index, id).on_appended(server, id, (offset, records));
                 self.beginnings.on_appended(index, id, offset..offset + Offset::from(records));
-                self.on_kept((index, request), id, (offset, false));
+                self.on_kept((server, request), id, (offset, false));
                 self.expect(now, result);
             }
             Event::DuplicateFound { request, topic, partition, offset, .. } => {
-                let result = self.on_duplicate((index, request), TopicPartition { topic, partition }, offset);
+                let result = self.on_duplicate((server, request), TopicPartition { topic, partition }, offset);
                 self.expect(now, result);
             }
             // The metadata log's watermark is the quorum's (Q6).
@@ -87,13 +87,13 @@ impl Invariants {
         }
     }
 
-    fn on_duplicate(&mut self, (index, request): (u32, RequestId), id: TopicPartition, offset: Offset) -> Checked {
+    fn on_duplicate(&mut self, (server, request): (&Server, RequestId), id: TopicPartition, offset: Offset) -> Checked {
         // A coordinator that has lost the record of an epoch gives it once more, to the next who has that id.
         if self.replication.losses.has_lost(|lost| self.is_named(lost, TRANSACTIONS_TOPIC)) {
             self.mistaken.insert(id);
         }
-        self.on_kept((index, request), id, (offset, true));
-        self.ghost(index, id).on_duplicate(offset)
+        self.on_kept((server, request), id, (offset, true));
+        self.ghost(index_of(server), id).on_duplicate(offset)
     }
 
     fn on_leader(&mut self, server: &Server, id: TopicPartition, epoch: LeaderEpoch, leader: i32) -> Checked {
@@ -205,13 +205,23 @@ impl Invariants {
     /// A request's batch is in the log, now or since before.
     fn on_kept(
         &mut self,
-        (index, request): (u32, RequestId),
+        (server, request): (&Server, RequestId),
         id: TopicPartition,
         (base, is_duplicate): (Offset, bool),
     ) {
+        let index = index_of(server);
+        let topic_name = server
+            .node
+            .as_ref()
+            .and_then(|node| Some(node.topics()?.catalog.topic(id.topic)?.name.clone()))
+            .unwrap_or_default();
         let end = self.ghosts.get(&(index, id)).and_then(|ghost| ghost.end_of(base));
         if let Some(end) = end {
-            self.exchanges.on_kept(index, request, KeptBatch { id, base, end, is_duplicate, is_reached: false });
+            self.exchanges.on_kept(
+                index,
+                request,
+                KeptBatch { id, topic_name, base, end, is_duplicate, is_reached: false },
+            );
         }
     }
 

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use bytes::Bytes;
-use kafka_wire::{FetchResponse, ProduceResponse, produce_response::PartitionProduceResponse};
+use kafka_wire::{FetchResponse, ProduceResponse};
 use kafka_wire_core::KafkaDecode;
 
 use crate::{
@@ -36,9 +36,10 @@ const DEFINITE: [ErrorCode; 12] = [
 ];
 
 /// A batch that a request brought.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Debug)]
 pub(in crate::world::invariant) struct Kept {
     pub id: TopicPartition,
+    pub topic_name: String,
     pub base: Offset,
     /// Behind its last record.
     pub end: Offset,
@@ -175,14 +176,14 @@ impl Asked {
         for kept in &self.kept {
             let rows = told.responses.iter().filter(|topic| {
                 // Names are told instead of ids up to version 12.
-                self.version < 13 || topic.topic_id.to_bytes() == kept.id.topic.0
+                if self.version < 13 {
+                    *topic.name == *kept.topic_name
+                } else {
+                    topic.topic_id.to_bytes() == kept.id.topic.0
+                }
             });
-            let rows = rows.flat_map(|topic| &topic.partition_responses).filter(|row| row.index == kept.id.partition);
-            // Of several topics by name it is not known here which one is meant.
-            let fit = |row: &&PartitionProduceResponse| {
-                (row.base_offset == kept.base && kept.is_reached, row.error_code != 0)
-            };
-            let Some(row) = rows.max_by_key(fit) else { continue };
+            let mut rows = rows.flat_map(|topic| &topic.partition_responses);
+            let Some(row) = rows.find(|row| row.index == kept.id.partition) else { continue };
             let code = if kept.is_duplicate { "T1" } else { "P2" };
             match ErrorCode::from_code(row.error_code) {
                 None if row.base_offset != kept.base => {
