@@ -163,6 +163,11 @@ impl FetchSessions {
         self.sessions.contains_key(&session)
     }
 
+    /// Who opened it. A request may name a session that is not its own.
+    pub fn reader(&self, session: i32) -> Option<SessionReader> {
+        self.sessions.get(&session).map(|session| session.reader)
+    }
+
     /// Takes a request in. Gives its context and the partitions of which there may be something to tell, in order of service.
     ///
     /// # Errors

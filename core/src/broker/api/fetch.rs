@@ -225,7 +225,11 @@ impl Fetching {
 
     /// The answer, told to the session if there is one.
     pub fn reply(self, turn: &mut Turn<'_>, topics: &Topics, found: Found, sessions: &mut FetchSessions) -> Handled {
-        let replica = self.replica();
+        // P2: a session passes over only what its own reader need not hear.
+        let replica = match self.context {
+            FetchContext::Incremental { session, .. } => sessions.reader(session).and_then(|reader| reader.replica),
+            _ => self.replica(),
+        };
         let told_of =
             |key: &FetchKey, at: &FetchPosition, found: &FetchedPartition| topics.told_of(replica, key, at, found);
         let mut told: Vec<(FetchKey, FetchPosition, FetchedPartition)> =
