@@ -215,9 +215,8 @@ impl LogDir {
 
     /// What is queued from here on is issued only when everything before it is durable.
     pub fn barrier(&mut self) {
-        if self.queue.back().is_some_and(|back| !back.is_empty()) {
-            self.back().sync = true;
-            self.queue.push_back(Gathered::default());
+        if let Some(back) = self.queue.back_mut().filter(|back| !back.is_empty()) {
+            (back.sync, back.is_before_barrier) = (true, true);
         }
     }
 
@@ -358,7 +357,7 @@ impl LogDir {
     }
 
     fn back(&mut self) -> &mut Gathered {
-        if self.queue.back().is_none_or(|back| back.is_cut) {
+        if self.queue.back().is_none_or(|back| back.is_cut || back.is_before_barrier) {
             self.queue.push_back(Gathered::default());
         }
         let last = self.queue.len() - 1;

@@ -20,6 +20,8 @@ pub(super) struct Gathered {
     pub(super) is_checkpoint: bool,
     /// It cuts logs off. Nothing else joins it.
     pub(super) is_cut: bool,
+    /// Nothing joins it any more, however long it waits for its turn.
+    pub(super) is_before_barrier: bool,
     /// Which op appends to the end of a file, so that the next append to it joins that op: storage sees one piece.
     pub(super) tails: SortedMap<FileName, u32>,
 }

@@ -62,6 +62,20 @@ fn commit_of(world: &mut World) -> (Vec<WriteOp>, bool) {
     }
 }
 
+/// S1.
+#[test]
+fn a_barrier_holds_though_nothing_stood_behind_it_when_a_commit_was_issued() {
+    let (mut dir, mut world) = new_dir(Disk::default());
+    for name in ["first", "second"] {
+        dir.enqueue([put(name, 1)], None, false);
+        dir.barrier();
+    }
+    dir.issue(&mut world.turn());
+    dir.enqueue([put("third", 1)], None, false);
+    step(&mut dir, &mut world);
+    assert_eq!(commit_of(&mut world), (vec![put("second", 1)], true));
+}
+
 #[test]
 fn what_is_queued_meanwhile_is_the_next_commit_and_appends_to_one_file_are_one_op() {
     let (mut dir, mut world) = new_dir(Disk::default());
