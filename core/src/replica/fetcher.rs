@@ -23,6 +23,8 @@ pub struct ReplicaFetch {
     /// What the leader does not know yet.
     pub named: Vec<(TopicPartition, FetchPosition)>,
     pub forgotten: Vec<TopicPartition>,
+    /// Some are left out for so long. Were it to wait longer at the leader, they would catch up at a fraction of their rate.
+    pub throttled_for: Option<Duration>,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -93,12 +95,12 @@ impl Fetcher {
         if self.changed.iter().filter_map(|id| partition(*id)).any(Partition::is_writing) {
             return None;
         }
-        if let Some((until, me)) = throttle {
+        let throttled_for = throttle.and_then(|(until, me)| {
             // The throttle may be raised or taken away meanwhile.
-            self.rest_all(until.min(now + BACKOFF), |id| {
-                partition(id).is_some_and(|partition| partition.is_throttled(me))
-            });
-        }
+            let until = until.min(now + BACKOFF);
+            let is_throttled = |id| partition(id).is_some_and(|partition| partition.is_throttled(me));
+            self.rest_all(until, is_throttled).then(|| until.since(now))
+        });
         if self.session_epoch == 0 {
             self.told.clear();
             self.changed = self.partitions.clone();
@@ -112,7 +114,7 @@ impl Fetcher {
             return ends.then_some(fetch);
         }
         self.is_asking = true;
-        Some(fetch)
+        Some(ReplicaFetch { throttled_for, ..fetch })
     }
 
     fn end_rests(&mut self, now: Instant) {
@@ -123,11 +125,15 @@ impl Fetcher {
         }
     }
 
-    fn rest_all(&mut self, until: Instant, is_meant: impl Fn(TopicPartition) -> bool) {
+    /// True if there is any.
+    fn rest_all(&mut self, until: Instant, is_meant: impl Fn(TopicPartition) -> bool) -> bool {
+        let mut is_any = false;
         for id in self.partitions.iter().filter(|id| is_meant(**id)) {
             self.refused.insert(*id, Rest { length: FIRST_REST, until: Some(until) });
             self.changed.insert(*id);
+            is_any = true;
         }
+        is_any
     }
 
     /// A request that says what the leader was not told: from where on a partition is wanted, or that it is not.

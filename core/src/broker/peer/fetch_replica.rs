@@ -8,7 +8,7 @@
 //! - The latest, since all members are of one build.
 //!
 //! Differs from Kafka
-//! - Nothing a peer can see.
+//! - One that leaves out throttled partitions waits only until they may be asked for again.
 
 use kafka_wire::{
     FetchRequest, FetchResponse,
@@ -40,7 +40,8 @@ pub(super) fn request(fetch: &ReplicaFetch, replica: FetchingReplica) -> FetchRe
     let mut request = FetchRequest::default();
     request.replica_state.replica_id = replica.broker.0;
     request.replica_state.replica_epoch = replica.broker_epoch;
-    (request.max_wait_ms, request.min_bytes, request.max_bytes) = (WAIT_MS, BYTES_MIN, BYTES_MAX);
+    let wait = fetch.throttled_for.map_or(WAIT_MS, |span| WAIT_MS.min(span.as_millis() as i32 + 1));
+    (request.max_wait_ms, request.min_bytes, request.max_bytes) = (wait, BYTES_MIN, BYTES_MAX);
     (request.session_id, request.session_epoch) = (fetch.session, fetch.session_epoch);
     for (id, position) in &fetch.named {
         let topic_id = Uuid::from_bytes(id.topic.0);
