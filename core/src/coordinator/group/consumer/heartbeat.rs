@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use super::{AWAY, Assigned, ConsumerGroup, ConsumerMember, draft::Draft, reconcile::reconcile};
+use super::{AWAY, Assigned, ConsumerGroup, ConsumerMember, Standing, draft::Draft, reconcile::reconcile};
 use crate::{
     coordinator::{
         GroupId, MemberId, Refusal, TopicView,
@@ -98,7 +98,8 @@ pub(super) fn advance(
         set_targets(draft, topics);
     }
     let standing = draft.group.members.get(member).cloned().unwrap_or_default();
-    let resubscribed = has_resubscribed.then(|| read_by(&standing, &subscribed(&draft.group, topics)));
+    let resubscribed = (has_resubscribed && standing.standing == Standing::Revoking)
+        .then(|| read_by(&standing, &subscribed(&draft.group, topics)));
     let next = reconcile(&draft.group, (member, &standing), owned, resubscribed);
     if next != standing {
         draft.set_standing(member, &next);

@@ -7,7 +7,7 @@ use crate::{
     sorted::SortedSet,
 };
 
-/// `owned`: what the member says to have, if it does. `resubscribed`: the topics that it reads, if it has just named others.
+/// `owned`: what the member says to have, if it does. `resubscribed`: the topics that it reads, if it has named others while revoking.
 pub(super) fn reconcile(
     group: &ConsumerGroup,
     (id, member): (&MemberId, &ConsumerMember),
