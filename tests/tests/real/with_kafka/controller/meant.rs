@@ -56,11 +56,13 @@ impl Meant {
         };
         let has_other_lists =
             (&ours.replicas, &ours.adding, &ours.removing) != (&theirs.replicas, &theirs.adding, &theirs.removing);
+        let staying: Vec<_> =
+            ours.replicas.iter().filter(|id| !ours.removing.contains(id)).map(ToString::to_string).collect();
         Some(match step.request.split(' ').collect::<Vec<_>>()[..] {
             ["alter", ..] if theirs == before && is_ours_with(|one| one.partition_epoch += 1) => {
                 Self::NoChangeRaisesTheEpoch
             }
-            ["reassign", _, _, _, _replica, ..] if before.is_reassigning() && has_other_lists => {
+            ["reassign", _, _, _, ref asked @ ..] if before.is_reassigning() && has_other_lists && staying == asked => {
                 Self::ASecondMoveHasItsOwnLists
             }
             ["feature", ..] if theirs == before && ours.leader == before.leader => Self::TheFeatureHandsOverWhoMayLead,
