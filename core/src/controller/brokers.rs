@@ -90,8 +90,8 @@ impl<A> Controller<A> {
         };
         let broker_epoch = broker.epoch;
         let mut draft = self.draft();
-        // R1: it stays eligible. It may be the only one that has all, and only an unclean election gives that up: where a topic
-        // allows one, it need not wait for the next round.
+        // R1: it stays eligible. It may be the only one that has all. Where a topic allows an unclean election, that
+        // need not wait for the next round.
         for waiting in draft.partitions_where(|(_, partition)| partition.eligible.contains(&id)) {
             if let Some(mut edit) = draft.edit(waiting) {
                 edit.without = Some(id);

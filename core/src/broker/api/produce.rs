@@ -24,7 +24,7 @@
 //!   zstd above level 19.
 //! - OUT_OF_ORDER_SEQUENCE_NUMBER where a log's very first batch does not begin at sequence 0. Kafka 4.4 takes it, and then never
 //!   the batch that it has overtaken (KAFKA-15591, mended for 4.5).
-//! - A transactional batch of an epoch that is yet to come leaves no trace. After one, Kafka wants the producer's next at sequence 0.
+//! - A transactional batch of an epoch that is yet to come leaves no trace. After one, Kafka may want the producer's next at sequence 0.
 //! - A refusal has more to say: in words, and of the first wrong record only. It does not tell where the log begins.
 //! - acks=1 waits for a commit to storage in `wait/produce` where Kafka's thread would block.
 

@@ -2,7 +2,7 @@
 //!
 //! Behaviour
 //! - A broker that will not come back is forgotten (KIP-631); it leads nothing and is in sync with nothing from then on.
-//! - It stays eligible to lead (KIP-966): only an unclean election gives up what nobody else has.
+//! - It stays eligible to lead (KIP-966). If it registers again, it counts as back from a crash.
 //! - The answer waits until that is committed.
 //!
 //! Versions
