@@ -213,7 +213,8 @@ impl LogDir {
         back.sync |= sync;
     }
 
-    /// What is queued from here on is issued only when everything before it is durable.
+    /// What is queued from here on is issued only when all that is queued now is durable, and with it all before. It takes a
+    /// commit to sync: with nothing queued, what was issued without `sync` stays as it is.
     pub fn barrier(&mut self) {
         if let Some(back) = self.queue.back_mut().filter(|back| !back.is_empty()) {
             (back.sync, back.is_before_barrier) = (true, true);
@@ -234,7 +235,9 @@ impl LogDir {
             self.queue_own_work();
         }
         self.queue.retain(|work| !work.is_empty());
-        let is_probe = self.queue.is_empty() && self.room.is_probe_due();
+        // What is queued may make room, and goes first; but not for ever (L5).
+        let is_overdue = self.room.retry_at().is_some_and(|at| at + self.options.retry <= turn.now.monotonic);
+        let is_probe = is_overdue || (self.queue.is_empty() && self.room.is_probe_due());
         let work = if is_probe { self.probe() } else { self.queue.pop_front() };
         let Some(mut work) = work else { return };
         self.room.give_up(&mut work, is_probe, self.state);

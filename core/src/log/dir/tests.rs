@@ -205,6 +205,22 @@ fn a_full_disk_takes_a_deletion_and_then_appends_again() {
     assert_eq!(dir.state(), DirState::Online);
 }
 
+/// L5.
+#[test]
+fn a_dir_that_always_has_work_looks_for_room_all_the_same() {
+    let (mut dir, mut world) = full_dir();
+    world.disk.capacity = None;
+    dir.enqueue([put("document", 1)], None, true);
+    dir.issue(&mut world.turn());
+    for _ in 0..10 {
+        dir.enqueue([put("document", 1)], None, true);
+        world.pass(dir.options().retry.as_millis() as u64 / 4);
+        dir.on_tick(&mut world.turn());
+        step(&mut dir, &mut world);
+    }
+    assert_eq!(dir.state(), DirState::Online);
+}
+
 /// Opening on a full disk costs the kept room. There are no appends then, but deleting is possible.
 #[test]
 fn a_dir_that_opens_on_a_full_disk_is_read_only_until_there_is_room() {

@@ -211,7 +211,7 @@ impl MetadataLog {
         let is_next = |writing: &Writing| writing.snapshot == piece.snapshot && writing.size == piece.position;
         // One that is getting its final name is seen through, or its file would be nobody's.
         let may_give_way = self.snapshots.writing.as_ref().is_none_or(|writing| !writing.is_finished);
-        // L5: a dir that is read-only looks for room only when it has nothing else to do, so a refusal must leave it no work.
+        // A refusal leaves a read-only dir no work, which would put off its look for room.
         if piece.position == 0 && may_give_way && dir.state() == DirState::Online {
             self.snapshots.give_up(dir);
             self.begin_writing(dir, piece.snapshot, Some(SnapshotParser::default()));
