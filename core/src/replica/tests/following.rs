@@ -4,6 +4,7 @@ use std::{sync::Arc, time::Duration};
 
 use super::broker::{Broker, config, logs_of, topics_of};
 use crate::{
+    config::{TopicConfig, throttled::ThrottledReplicas},
     effect::StorageErrorKind,
     error::ErrorCode,
     ids::*,
@@ -27,10 +28,13 @@ fn follower() -> (Broker, [TopicPartition; 2]) {
     (broker, ids)
 }
 
+fn peers(throttle: ThrottleRates) -> Peers {
+    let active = [1, 2].map(|id| (BrokerId(id), 1)).into_iter().collect();
+    Peers { me: BrokerId(1), active, lag_max: Duration::from_secs(30), throttle }
+}
+
 /// It forgets what it was told, and is told whom it follows.
 fn register(broker: &mut Broker, ids: [TopicPartition; 2]) {
-    let active = [1, 2].map(|id| (BrokerId(id), 1)).into_iter().collect();
-    let peers = Peers { me: BrokerId(1), active, lag_max: Duration::from_secs(30), throttle: ThrottleRates::default() };
     let placement = Placement {
         leader: Some(LEADER),
         leader_epoch: 1,
@@ -40,7 +44,7 @@ fn register(broker: &mut Broker, ids: [TopicPartition; 2]) {
     };
     broker.turn(|turn, partitions, dir| {
         partitions.withhold(dir);
-        partitions.set_peers(turn, peers);
+        partitions.set_peers(turn, peers(ThrottleRates::default()));
         ids.iter().for_each(|id| partitions.follow(turn, dir, *id, &placement));
     });
 }
@@ -70,6 +74,28 @@ fn it_asks_again_once_what_it_got_is_durable() {
     let asked = fetch(&mut broker).expect("a Fetch after the commit");
     assert_eq!((asked.session, asked.session_epoch, &asked.forgotten[..]), (7, 1, &[][..]));
     assert_eq!(asked.named.iter().map(|(id, at)| (*id, at.offset)).collect::<Vec<_>>(), [(first, 3)]);
+}
+
+#[test]
+fn a_fetch_without_what_is_throttled_waits_only_until_that_is_paid_off() {
+    let (mut broker, [first, _]) = follower();
+    let mut records = batch(3, 10, Timestamp(1));
+    records.place(0, 1);
+    let rates = ThrottleRates { follower: 10 * records.size() as u64, ..ThrottleRates::default() };
+    let config = TopicConfig { follower_throttled: ThrottledReplicas::All, ..config(true, 1_000_000) };
+    broker.turn(|turn, partitions, dir| {
+        partitions.set_peers(turn, peers(rates));
+        partitions.get_mut(first).unwrap().reconfigure(turn, dir, Arc::new(config));
+    });
+    assert_eq!(fetch(&mut broker).expect("a first Fetch").throttled_for, None);
+    let answer = ReplicaFetched { session: 7, partitions: vec![(first, told(&[records], 50, None))] };
+    let now = broker.turn(|turn, partitions, dir| {
+        partitions.on_replicated(turn, dir, LEADER, answer);
+        turn.now.monotonic
+    });
+    assert!(broker.settle());
+    let (_, asked) = broker.partitions.take_fetches(now).remove(0);
+    assert_eq!((asked.forgotten, asked.throttled_for), (vec![first], Some(Duration::from_millis(100))));
 }
 
 /// An answer that is taken for another position's may say that the logs part where they do not.
