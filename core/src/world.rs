@@ -314,6 +314,7 @@ impl World {
             Phase::Healing if is_quiet => {
                 self.phase = Phase::Reading;
                 self.note_phase();
+                self.history.missing = Invariants::missing(&self.scenario.swarm, &self.servers);
                 self.visitors.iter_mut().for_each(Visitor::begin_reading);
                 for index in 0..self.visitors.len() as u32 {
                     self.schedule.push(self.now, Occurrence::Beat { visitor: index });

@@ -88,6 +88,8 @@ pub struct History {
     forgotten: SortedSet<Key>,
     /// Why the records were not taken that were sent when all was settled.
     pub(super) last_refusals: Vec<(Key, ClientError)>,
+    /// Those whose topics were not there then. A request that is replayed may make them at any time.
+    pub(super) missing: Vec<Key>,
     /// Who gave up on the end of his last transaction, after everything was healed, and what he was told last.
     pub stuck_mover: Option<(u32, ClientError)>,
 }

@@ -155,6 +155,11 @@ impl Invariants {
         self.replication.losses.has_lost(is_meant) || self.mistaken.iter().copied().any(is_meant)
     }
 
+    /// Partitions of whose topics no broker knows.
+    pub(in crate::world) fn missing(swarm: &Swarm, servers: &[Server]) -> Vec<Key> {
+        swarm.keys().filter(|key| partition_of(servers, *key).is_none()).collect()
+    }
+
     /// R1: what was acknowledged has been read once more. L3: `acks=all` succeeds where enough replicas are in sync.
     fn check_last_calls(&self, swarm: &Swarm, servers: &[Server], history: &History) -> Checked {
         if let Some(key) = history.unread().find(|key| !self.has_lost(*key)) {
@@ -169,7 +174,7 @@ impl Invariants {
             return Ok(());
         }
         for (key, why) in history.last_refusals.iter().filter(|(key, _)| !history.is_forgotten(*key)) {
-            let Some(id) = partition_of(servers, *key) else { continue };
+            let Some(id) = partition_of(servers, *key).filter(|_| !history.missing.contains(key)) else { continue };
             let mut replicas = servers.iter().filter_map(|server| server.node.as_ref()?.topics()?.partitions.get(id));
             // Who only pretends to have sent for long is not believed by a log that never held anything.
             let is_pretence = swarm.first_sequence != 0 && why.code() == Some(ErrorCode::OutOfOrderSequenceNumber);

@@ -25,12 +25,15 @@ use crate::{
 /// A server, its life, and a log that it coordinates.
 type Place = (u32, u32, TopicPartition);
 
+/// Its number and its first member: between two looks a group can be deleted and come to the same number again.
+type Generation = (i32, Arc<str>);
+
 #[derive(Clone, Debug, Default)]
 pub(super) struct GroupGhost {
     /// By group and member.
     epochs: SortedMap<(Place, Arc<str>, Arc<str>), i32>,
     /// How many offsets the world's group had, and in which generation.
-    offsets: SortedMap<(Place, LeaderEpoch), (i32, usize)>,
+    offsets: SortedMap<(Place, LeaderEpoch), (Generation, usize)>,
     /// Of each log: the furthest that any of its coordinators has taken as committed.
     told_to: SortedMap<TopicPartition, Offset>,
 }
@@ -84,13 +87,13 @@ impl GroupGhost {
 
     /// G7: offsets of topics that stay do not expire while the group has members (G02).
     fn check_offsets(&mut self, place: (Place, LeaderEpoch), recorded: &Recorded) -> Checked {
-        let consumers = recorded.consumers().get(GROUP).filter(|group| !group.members.is_empty());
-        let classic = recorded.classics().get(GROUP).filter(|group| !group.members.is_empty());
-        let generation = consumers.map(|group| group.epoch).or(classic.map(|group| group.generation));
-        let Some(generation) = generation else { return Ok(()) };
+        let consumers = recorded.consumers().get(GROUP).and_then(|it| Some((it.epoch, it.members.keys().next()?)));
+        let classic =
+            recorded.classics().get(GROUP).and_then(|it| Some((it.generation, &it.members.first()?.member_id)));
+        let Some((generation, member)) = consumers.or(classic) else { return Ok(()) };
         let count = recorded.offsets().get(GROUP).map_or(0, |offsets| offsets.len());
-        match self.offsets.insert(place, (generation, count)) {
-            Some((before, had)) if before == generation && had > count => {
+        match self.offsets.insert(place, ((generation, Arc::clone(member)), count)) {
+            Some(((before, first), had)) if before == generation && first == *member && had > count => {
                 Err(("G7", format!("{GROUP} had {had} offsets and has {count}, all in generation {generation}")))
             }
             _ => Ok(()),
