@@ -35,6 +35,16 @@ impl Rng {
         self.next_u64() % bound
     }
 
+    /// Any of `all`, which must not be empty.
+    pub fn one_of<T: Clone>(&mut self, all: &[T]) -> T {
+        all[self.below(all.len() as u64) as usize].clone()
+    }
+
+    /// True once in `odds` times.
+    pub fn one_in(&mut self, odds: u64) -> bool {
+        self.below(odds) == 0
+    }
+
     /// How long to rest after so many failures in a row: doubled with every one after the first, a fifth more or less by
     /// chance, never over the bound (`org.apache.kafka.common.utils.ExponentialBackoff`).
     pub fn backoff(&mut self, failures: u32, first: Duration, bound: Duration) -> Duration {

@@ -166,15 +166,11 @@ impl Coordinator {
         }
     }
 
-    /// Members that are silent, or keep what they are to give up, are no more.
+    /// A member that is silent, or keeps what it is to give up, is no more. One with each tick, and in an epoch of its own.
     pub(super) fn expire_sessions(&mut self, now: Now, topics: &dyn TopicView, id: &GroupId) {
-        let Some(sessions) = self.sessions.get_mut(id) else { return };
-        let late: Vec<MemberId> = sessions.take_late(now.monotonic);
-        if !late.is_empty() {
-            let records = self.remove_members(now, topics, id, &late);
-            self.decisions.push(Decision::new(records, Due::Nobody));
-        }
-        self.reschedule(id);
+        let Some(late) = self.sessions.get(id).and_then(|sessions| sessions.late(now.monotonic)) else { return };
+        let records = self.remove_members(now, topics, id, &[late]);
+        self.decisions.push(Decision::new(records, Due::Nobody));
     }
 
     /// Whether the group is one of the consumer protocol, and has members.

@@ -67,7 +67,7 @@ impl Coordinator {
     /// SyncGroup. The answer is in `take_told`, now or when the leader's assignment is committed.
     pub fn sync(&mut self, now: Now, topics: &dyn TopicView, id: &GroupId, syncing: Syncing) {
         if self.classics.contains_key(id) {
-            self.with_classic(id, |group, _, out| group.sync(now, syncing, out));
+            self.with_classic(id, |group, _, out| group.sync(syncing, out));
         } else if let Err(error) = self.sync_consumers(now, topics, id, &syncing) {
             self.out.told.push((syncing.request, Told::Synced(Err(error))));
         }

@@ -272,12 +272,12 @@ fn a_static_member_that_is_away_has_its_session_whatever_it_was_to_give_up() {
         stage.coordinator.beat(at(0), &OneTopic, (RequestId(1), &"g".into()), &beating).unwrap();
         stage.settle(0);
     }
-    let mut members_at = |seconds| {
+    let members_at = |seconds| {
         stage.coordinator.on_tick(at(seconds), &OneTopic);
         stage.settle(seconds);
         stage.coordinator.committed().consumers()["g"].members.len()
     };
-    assert_eq!((members_at(44), members_at(45)), (2, 0));
+    assert_eq!([44, 45, 45].map(members_at), [2, 1, 0], "one goes with each tick");
 }
 
 #[test]

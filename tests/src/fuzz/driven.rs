@@ -41,12 +41,8 @@ impl DrivenBroker {
             // A name that no disk would take is not there.
             _ = disk.commit(vec![WriteOp::Put { file, bytes }], true);
         }
-        let address = Address { host: "broker".to_owned(), port: 9092 };
-        let dir = DirOptions { kept_room: 16, ..DirOptions::default() };
-        let config = BrokerConfig { flush_messages: 1, ..BrokerConfig::default() };
-        let options = NodeOptions { seed: 1, trace_kept: 0, config, dir, ..NodeOptions::new(address) };
         Self {
-            node: Node::new(options),
+            node: node(BrokerConfig::default(), 1),
             now: Instant(0),
             disk,
             answers: Vec::new(),
@@ -58,6 +54,12 @@ impl DrivenBroker {
     /// Recovers, as far as it goes.
     pub fn open(&mut self) {
         self.take(Input::Tick);
+    }
+
+    /// It is killed, and another run opens what it left. No time passes.
+    pub fn restart(&mut self, config: BrokerConfig) {
+        self.node = node(config, self.now.0);
+        self.open();
     }
 
     pub fn connect(&mut self, number: u64) -> ConnectionId {
@@ -73,6 +75,10 @@ impl DrivenBroker {
         }
     }
 
+    pub fn hang_up(&mut self, connection: ConnectionId) {
+        self.take(Input::Closed { connection });
+    }
+
     pub fn stop(&mut self) {
         self.take(Input::Call(NodeCall::Stop));
     }
@@ -85,6 +91,13 @@ impl DrivenBroker {
             self.now = self.now.max(deadline);
             self.take(Input::Tick);
         }
+    }
+
+    /// So many microseconds pass, with a tick at every deadline.
+    pub fn wait(&mut self, span: u64) {
+        let end = Instant(self.now.0 + span);
+        self.pass(span, u32::MAX);
+        self.now = end;
     }
 
     /// What is on its disk.
@@ -137,4 +150,11 @@ impl DrivenBroker {
             Effect::Pause { .. } | Effect::Resume { .. } | Effect::Dial { .. } => None,
         }
     }
+}
+
+fn node(config: BrokerConfig, seed: u64) -> Node {
+    let address = Address { host: "broker".to_owned(), port: 9092 };
+    let dir = DirOptions { kept_room: 16, ..DirOptions::default() };
+    let config = BrokerConfig { flush_messages: 1, ..config };
+    Node::new(NodeOptions { seed, trace_kept: 0, config, dir, ..NodeOptions::new(address) })
 }

@@ -169,11 +169,11 @@ impl Storm {
     }
 
     fn one_of<T: Copy>(&self, name: &str, values: &[T]) -> T {
-        values[self.stream("which", name).below(values.len() as u64) as usize]
+        self.stream("which", name).one_of(values)
     }
 
     fn one_in(&self, odds: u64, name: &str) -> bool {
-        self.stream("whether", name).below(odds) == 0
+        self.stream("whether", name).one_in(odds)
     }
 
     fn stream(&self, question: &str, name: &str) -> Rng {

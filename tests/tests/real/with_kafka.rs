@@ -6,6 +6,7 @@ mod cluster;
 mod console;
 mod consumer;
 mod controller;
+mod coordinator;
 mod dump;
 mod dump_log;
 mod metadata_log;

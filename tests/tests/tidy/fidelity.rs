@@ -88,7 +88,7 @@ fn row(descriptor: &ApiDescriptor, asked: &BTreeMap<String, Vec<Test>>) -> Optio
     })
 }
 
-/// Paragraphs of comments that say so in a sentence.
+/// Paragraphs of comments that say so in a sentence, and the points of a list.
 fn differences(source: &Source) -> Vec<Difference> {
     let comment = |line: &str| {
         let line = line.trim_start();
@@ -98,12 +98,13 @@ fn differences(source: &Source) -> Vec<Difference> {
     let paragraphs = lines.split(String::is_empty).map(|lines| lines.join(" "));
     let said = paragraphs.filter_map(|text| {
         let sentence = &text[text.find(DIFFERS)?..];
-        // A list has its own place.
         (!sentence[DIFFERS.len()..].starts_with(" - ")).then(|| sentence.to_owned())
     });
     let about = lines.iter().take_while(|line| !line.is_empty()).map(String::as_str).collect::<Vec<_>>().join(" ");
     let about = about.split_inclusive(". ").next().unwrap_or_default().trim().to_owned();
-    said.map(|differs| Difference { file: source.path.clone(), about: about.clone(), differs }).collect()
+    said.chain(list(source, DIFFERS))
+        .map(|differs| Difference { file: source.path.clone(), about: about.clone(), differs })
+        .collect()
 }
 
 /// The functions of a file: which are tests, and what each names and calls. A method's name begins with a dot.
@@ -223,7 +224,8 @@ fn lists_sentences_and_tests_are_found() {
     let header =
         "//! A (key 1)\n//!\n//! Differs from Kafka\n//! - One\n//!   and more.\n//! - Two.\n//!\n//! - Three.\n";
     assert_eq!(list(&Source::new("a.rs", header), DIFFERS), ["One and more.", "Two."]);
-    assert_eq!(differences(&Source::new("a.rs", header)), []);
+    let found = differences(&Source::new("a.rs", header));
+    assert_eq!(found.iter().map(|one| &one.differs).collect::<Vec<_>>(), ["One and more.", "Two."]);
 
     let sentence =
         "//! A cleaner. It cleans.\n//!\n//! So. Differs from Kafka, which\n//! does not.\n\n/// Else.\nfn a() {}\n";

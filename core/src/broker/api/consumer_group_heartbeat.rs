@@ -24,6 +24,9 @@
 //! - A static member may join again under its own member id, as when an answer was lost; Kafka says UNRELEASED_INSTANCE_ID.
 //! - A member that subscribes to nothing changes nothing for the others. Kafka's range assignor may then give them nothing.
 //! - A group has 10,000 members at most, and a coordinator as many groups.
+//! - A classic group can become a consumer group in its first rebalance; Kafka says UNKNOWN_SERVER_ERROR.
+//! - A new coordinator goes on with the rebalance of a group that has just become a classic one, and gives classic members and
+//!   those that are away their whole sessions. Kafka's takes that group for stable, and times all members alike.
 
 use std::sync::Arc;
 

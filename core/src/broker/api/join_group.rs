@@ -23,6 +23,9 @@
 //! - A member names 32 protocols at most; beyond them it is INVALID_REQUEST.
 //! - A member with more than 4 KiB of metadata is GROUP_MAX_SIZE_REACHED where this broker's members would have more than 64 MiB
 //!   together.
+//! - An id that nobody knows leaves an empty consumer group as it is; Kafka forgets the group.
+//! - What a group waited for ends when it changes its kind or is empty. In Kafka an old time-out may remove a member later, and a
+//!   first rebalance may wait once more for a newcomer that is long gone.
 
 use std::sync::Arc;
 

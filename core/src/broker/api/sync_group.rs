@@ -13,6 +13,8 @@
 //!   answers that.
 //! - A member whose group has become a consumer group since it joined is to join again, whichever protocol was chosen then; Kafka
 //!   says INCONSISTENT_GROUP_PROTOCOL unless that was the member's first.
+//! - A static member that is restarted before its SyncGroup owes that under its new id. Kafka waits for the old id, and then has
+//!   all join again.
 
 use std::sync::Arc;
 

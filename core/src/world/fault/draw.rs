@@ -39,7 +39,7 @@ pub(in crate::world) fn draw(swarm: &Swarm) -> Vec<(Instant, Fault)> {
     let (end, every) = (swarm.duration.saturating_sub(QUIET_END), swarm.fault_every.as_micros() as u64);
     let mut at = Instant(every / 2);
     while at < Instant(0) + end && !swarm.faults.is_empty() && drawing.drawn.len() < DRAWN_MAX {
-        let code = drawing.one_of(&swarm.faults);
+        let code = drawing.rng.one_of(&swarm.faults);
         drawing.fault(at, code);
         at = at + Duration::from_micros(every / 2 + drawing.rng.below(every + 1));
     }
@@ -127,7 +127,7 @@ impl Drawing<'_> {
                 if self.swarm.movers > 0 {
                     apis.extend([Api::AddPartitionsToTxn, Api::EndTxn, Api::WriteTxnMarkers]);
                 }
-                let api = self.one_of(&apis).key();
+                let api = self.rng.one_of(&apis).key();
                 Fault::SlowApi { api, most: self.millis(60_000), duration: self.millis(10_000) }
             }
             "N7" => Fault::Reset { visitor },
@@ -268,10 +268,6 @@ impl Drawing<'_> {
 
     fn below(&mut self, bound: u64) -> u64 {
         self.rng.below(bound)
-    }
-
-    fn one_of<T: Copy>(&mut self, of: &[T]) -> T {
-        of[self.rng.below(of.len() as u64) as usize]
     }
 
     fn millis(&mut self, most: u64) -> Duration {

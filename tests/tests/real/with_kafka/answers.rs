@@ -26,7 +26,7 @@ mod transactions;
 use kafka_wire_core::StrBytes;
 
 pub use both::{Both, compare, compare_clusters};
-pub use side::{Ask, Outcome, Side};
+pub use side::{Ask, Outcome, Side, decoded, framed};
 
 /// A message with some of its fields set. The messages can grow fields, so that they cannot be written in one go.
 pub fn with<M: Default>(set: impl FnOnce(&mut M)) -> M {
@@ -35,6 +35,6 @@ pub fn with<M: Default>(set: impl FnOnce(&mut M)) -> M {
     message
 }
 
-fn text(text: &str) -> StrBytes {
+pub fn text(text: &str) -> StrBytes {
     StrBytes::from(text)
 }

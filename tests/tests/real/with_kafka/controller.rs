@@ -39,7 +39,7 @@ fn drawn(seed: u64) -> History {
     }
     for _ in 0..DRAWS {
         let (broker, topic, partition) =
-            (history.one_of(&BROKERS), history.one_of(&["a", "b"]), history.one_of(&[0, 0, 1]));
+            (history.rng.one_of(&BROKERS), history.rng.one_of(&["a", "b"]), history.rng.one_of(&[0, 0, 1]));
         match history.rng.below(100) {
             0..30 => history.any_heartbeat(broker),
             30..44 => history.register(broker),

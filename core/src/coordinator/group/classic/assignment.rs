@@ -28,14 +28,14 @@ pub struct Syncing {
 }
 
 impl Classic {
-    pub fn sync(&mut self, now: Now, syncing: Syncing, out: &mut Outbox) {
+    /// One that is answered at once does not count as a heartbeat.
+    pub fn sync(&mut self, syncing: Syncing, out: &mut Outbox) {
         if let Err(error) = self.check_sync(&syncing) {
             return out.told.push((syncing.request, Told::Synced(Err(error))));
         }
         let Some(member) = self.members.get_mut(&syncing.member) else { return };
         member.owes_sync = false;
         if self.phase == Phase::Stable {
-            member.see(now.monotonic);
             let assignment = member.assignment.clone();
             out.told.push((syncing.request, Told::Synced(Ok(self.synced(assignment)))));
         } else {

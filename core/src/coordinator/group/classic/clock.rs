@@ -37,8 +37,7 @@ impl Classic {
     fn expire_expected(&mut self, now: Now, out: &mut Outbox) {
         let before = self.expected.len();
         self.expected.retain(|_, until| *until > now.monotonic);
-        let is_waited_for = matches!(self.phase, Phase::Preparing(gathering) if !gathering.is_first);
-        if self.expected.len() < before && is_waited_for && self.all_joined() {
+        if self.expected.len() < before && matches!(self.phase, Phase::Preparing(_)) && self.all_joined() {
             self.complete_join(now, out);
         }
     }

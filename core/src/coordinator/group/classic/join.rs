@@ -120,7 +120,6 @@ impl Classic {
             Phase::Empty | Phase::Preparing(_) => false,
         };
         if is_known {
-            self.see(now, &id);
             return out.told.push((joining.request, Told::Joined(self.joined(&id))));
         }
         self.update(&id, &joining, out);
@@ -146,7 +145,8 @@ impl Classic {
     ) {
         let Some(mut member) = self.members.remove(&before) else { return };
         member.clone().reject(ErrorCode::FencedInstanceId, out);
-        (member.joining, member.syncing) = (None, None);
+        (member.joining, member.syncing, member.is_new) = (None, None, false);
+        // Its first session is as long as those of its run before.
         member.see(now.monotonic);
         let instance = joining.instance.clone().unwrap_or_default();
         self.instances.insert(instance, Arc::clone(&id));

@@ -85,6 +85,7 @@ impl Classic {
         }
         group.subscribed = group.subscriptions();
         if group.leader.is_none() && !group.is_empty() {
+            group.leader = group.members.keys().next().cloned();
             group.gather_again(now);
         }
         group
@@ -120,7 +121,7 @@ impl Classic {
                     return;
                 }
                 replaced.joining = None;
-                replaced.see(now.monotonic);
+                replaced.deadline.get_or_insert(now.monotonic + replaced.session_timeout);
                 let joined = match result {
                     Ok(()) => self.rejoined(&member, leader),
                     Err(error) => Joined::refused(MemberId::default(), error),

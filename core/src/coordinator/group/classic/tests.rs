@@ -50,8 +50,8 @@ impl Stage {
         stage.tick(3);
         stage.tick(6);
         assert_eq!(stage.joined(), [(1, None, 1), (2, None, 1)]);
-        stage.sync(6, 3, "b", 1);
-        stage.sync(6, 4, "a", 1);
+        stage.sync(3, "b", 1);
+        stage.sync(4, "a", 1);
         stage.store(Ok(()));
         assert_eq!(stage.synced(), [(4, Ok("of a")), (3, Ok("of b"))]);
         assert_eq!(stage.group.phase(), Phase::Stable);
@@ -63,7 +63,7 @@ impl Stage {
     }
 
     /// As the leader would assign.
-    fn sync(&mut self, seconds: u64, request: u64, member: &str, generation: i32) {
+    fn sync(&mut self, request: u64, member: &str, generation: i32) {
         let of = |member: &str| (Arc::from(member), Bytes::from(format!("of {member}")));
         let syncing = Syncing {
             request: RequestId(request),
@@ -74,7 +74,7 @@ impl Stage {
             protocol: None,
             assignments: [of("a"), of("b"), of("c")].into_iter().collect(),
         };
-        self.group.sync(at(seconds), syncing, &mut self.out);
+        self.group.sync(syncing, &mut self.out);
     }
 
     fn tick(&mut self, seconds: u64) {
@@ -176,8 +176,8 @@ fn an_assignment_that_is_not_stored_is_told_to_nobody() {
     stage.join(7, joining(5, Some("a")), "");
     stage.join(7, joining(6, Some("b")), "");
     stage.joined();
-    stage.sync(8, 7, "a", 2);
-    stage.sync(8, 8, "b", 2);
+    stage.sync(7, "a", 2);
+    stage.sync(8, "b", 2);
     assert!(stage.synced().is_empty());
     stage.store(Err(ErrorCode::UnknownServerError));
     let refused = Err(ErrorCode::UnknownServerError);
@@ -191,7 +191,7 @@ fn who_does_not_ask_for_its_assignment_is_gone() {
     stage.join(7, joining(5, Some("a")), "");
     stage.join(7, joining(6, Some("b")), "");
     stage.joined();
-    stage.sync(8, 7, "a", 2);
+    stage.sync(7, "a", 2);
     stage.store(Ok(()));
     for seconds in (8..67).step_by(5) {
         assert_eq!((stage.beat(seconds, "a", 2), stage.beat(seconds, "b", 2)), (Ok(()), Ok(())));
@@ -224,7 +224,7 @@ fn a_static_member_that_is_back_fences_who_it_was() {
     let instance = |request, member| Joining { instance: Some("i".into()), ..joining(request, member) };
     stage.join(0, instance(1, None), "a");
     stage.tick(3);
-    stage.sync(3, 2, "a", 1);
+    stage.sync(2, "a", 1);
     stage.store(Ok(()));
     stage.out.told.clear();
     stage.join(4, instance(3, None), "b");

@@ -109,11 +109,17 @@ impl ConsumerGroup {
         }
     }
 
+    /// A new target comes with the next ConsumerGroupHeartbeat. Where nobody is left to send one, it takes a JoinGroup (L7).
+    fn is_behind(&self, member: &ConsumerMember) -> bool {
+        member.epoch < self.assignment_epoch
+            || (member.epoch < self.epoch && self.members.values().all(|other| other.classic().is_some()))
+    }
+
     /// Whether joining again would take it further: there is a new target, it is to give something up, or all that it waits
     /// for is free.
     pub fn is_to_join(&self, id: &str, member: &ConsumerMember) -> bool {
         match member.standing {
-            _ if member.epoch < self.epoch => true,
+            _ if self.is_behind(member) => true,
             Standing::Stable => false,
             Standing::Revoking => true,
             Standing::Releasing => {
@@ -134,7 +140,7 @@ impl ConsumerGroup {
         topics: &dyn TopicView,
     ) -> Result<Synced, ErrorCode> {
         // Who is to give something up is behind until it has, and has to hear what that is.
-        if member.epoch < self.epoch && member.standing != Standing::Revoking {
+        if self.is_behind(member) && member.standing != Standing::Revoking {
             return Err(ErrorCode::RebalanceInProgress);
         }
         let own = member.classic().and_then(|classic| classic.supported_protocols.first());

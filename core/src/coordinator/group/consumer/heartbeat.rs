@@ -151,15 +151,15 @@ fn check_released(group: &ConsumerGroup, member: &str, (instance, holder): (&str
     Err(Refusal::new(ErrorCode::UnreleasedInstanceId, why))
 }
 
-/// A static member is back: it takes the target of who it was, and what was kept for it while it was away.
+/// A static member is back: it takes the target of who it was, and what that was to keep.
 pub(super) fn take_place(draft: &mut Draft<'_>, member: &MemberId, holder: &MemberId) {
     let Some(before) = draft.group.members.get(holder).cloned() else { return };
     let target = draft.group.targets.get(holder).cloned().unwrap_or_default();
     draft.remove_member(holder);
     draft.set_metadata(member, before.metadata);
     draft.set_target(member, &target);
-    let (assigned, given_in) =
-        if before.epoch == AWAY { (before.assigned, before.given_in) } else { Default::default() };
+    let ConsumerMember { assigned, mut given_in, .. } = before;
+    given_in.retain(|partition, _| assigned.contains(partition));
     draft.set_standing(member, &ConsumerMember { assigned, given_in, ..ConsumerMember::default() });
 }
 

@@ -43,7 +43,10 @@ fn step(group: &ConsumerGroup, (id, member): (&MemberId, &ConsumerMember), owned
     let (mut kept, revoked): (Assigned, Assigned) = (kept.into_iter().collect(), revoked.into_iter().collect());
     let next = |epoch: i32, standing: Standing, assigned: Assigned, revoking: Assigned| {
         let previous_epoch = member.epoch;
-        let given = |partition: &TopicPartition| (*partition, *member.given_in.get(partition).unwrap_or(&epoch));
+        // What it has given up and gets again it has since now.
+        let kept_since =
+            |partition: &TopicPartition| member.given_in.get(partition).filter(|_| member.assigned.contains(partition));
+        let given = |partition: &TopicPartition| (*partition, *kept_since(partition).unwrap_or(&epoch));
         let given_in = assigned.iter().chain(&revoking).map(given).collect();
         ConsumerMember { epoch, previous_epoch, standing, assigned, revoking, given_in, ..member.clone() }
     };

@@ -13,8 +13,10 @@ use crate::{
 struct Session {
     until: Instant,
     /// How many partitions it was left with when it came to owe something, and by when: to give up the others; or, of a classic
-    /// member, to join again or to ask for its assignment.
+    /// member, to ask for its assignment.
     owes: Option<(usize, Instant)>,
+    /// A classic member was told to join again.
+    join_by: Option<Instant>,
 }
 
 #[derive(Clone, Debug)]
@@ -61,7 +63,7 @@ impl Sessions {
             Some((left, by)) if left == member.assigned.len() => Some((left, by)),
             _ => Some(anew),
         };
-        self.members.insert(Arc::clone(id), Session { until: now + self.timeout_of(member), owes });
+        self.members.insert(Arc::clone(id), Session { until: now + self.timeout_of(member), owes, join_by: None });
     }
 
     /// A classic member is there, and owes what it owed.
@@ -79,7 +81,7 @@ impl Sessions {
     /// A classic member is told to join again. Its time runs from when it was first told (L7).
     pub fn await_join(&mut self, now: Instant, id: &str, member: &ConsumerMember) {
         if let Some(session) = self.members.get_mut(id) {
-            session.owes.get_or_insert((member.assigned.len(), now + time::span(member.metadata.rebalance_timeout)));
+            session.join_by.get_or_insert(now + time::span(member.metadata.rebalance_timeout));
         }
     }
 
@@ -99,13 +101,9 @@ impl Sessions {
         self.members.remove(id);
     }
 
-    /// Members whose time is over, sorted.
-    pub fn take_late(&mut self, now: Instant) -> Vec<MemberId> {
-        let is_late = |session: &Session| session.deadline() <= now;
-        let late = self.members.iter().filter(|(_, session)| is_late(session)).map(|(id, _)| Arc::clone(id));
-        let late: Vec<MemberId> = late.collect();
-        late.iter().for_each(|id| self.forget(id));
-        late
+    /// A member whose time is over.
+    pub fn late(&self, now: Instant) -> Option<MemberId> {
+        self.members.iter().find(|(_, session)| session.deadline() <= now).map(|(id, _)| Arc::clone(id))
     }
 
     pub fn next_deadline(&self) -> Option<Instant> {
@@ -115,6 +113,6 @@ impl Sessions {
 
 impl Session {
     fn deadline(&self) -> Instant {
-        sooner(Some(self.until), self.owes.map(|(_, by)| by)).unwrap_or(self.until)
+        sooner(self.join_by, self.owes.map(|(_, by)| by)).map_or(self.until, |by| by.min(self.until))
     }
 }

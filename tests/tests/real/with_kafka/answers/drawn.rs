@@ -58,17 +58,9 @@ fn compare_talks(both: &mut Both, topic: &'static str, lead: impl Fn(&mut Talk<'
 }
 
 impl Talk<'_> {
-    fn one_of<T: Clone>(&mut self, all: &[T]) -> T {
-        all[self.rng.below(all.len() as u64) as usize].clone()
-    }
-
-    fn one_in(&mut self, count: u64) -> bool {
-        self.rng.below(count) == 0
-    }
-
     /// What is added to an epoch or a sequence number: mostly nothing.
     fn slip(&mut self) -> i32 {
-        if self.one_in(5) { self.one_of(&[-2, -1, -1, 1]) } else { 0 }
+        if self.rng.one_in(5) { self.rng.one_of(&[-2, -1, -1, 1]) } else { 0 }
     }
 
     fn ask<R: Ask>(&mut self, version: i16, request: &R) -> R::Response {
@@ -121,7 +113,7 @@ impl Talk<'_> {
 
     /// The group, or its offset of partition 0.
     fn delete(&mut self) {
-        if self.one_in(2) {
+        if self.rng.one_in(2) {
             let told =
                 self.ask(2, &with(|request: &mut DeleteGroupsRequest| request.groups_names = vec![text(&self.name)]));
             return self.hear("DeleteGroups", told.results[0].error_code);
@@ -138,7 +130,8 @@ impl Talk<'_> {
 
     /// Of partition 0 or 1. Gives which, and the error.
     fn commit(&mut self, (member, instance): (&str, Option<&str>), epoch: i32) -> (i32, i16) {
-        let (mut request, index) = (super::members::committing(&self.name, epoch, self.topic), self.one_of(&[0, 1]));
+        let (mut request, index) =
+            (super::members::committing(&self.name, epoch, self.topic), self.rng.one_of(&[0, 1]));
         (request.member_id, request.group_instance_id) = (text(member), instance.map(text));
         let partition = &mut request.topics[0].partitions[0];
         (partition.partition_index, partition.committed_offset) = (index, self.next_offset());

@@ -129,12 +129,7 @@ impl Side {
 
     pub fn frame<R: Ask>(&mut self, version: i16, request: &R) -> Bytes {
         self.correlation += 1;
-        let mut frame = BytesMut::new();
-        let limits = OutboundFrameLimits::new(i32::MAX as usize);
-        let client = Some(StrBytes::from("ottla-tests"));
-        let encoded = encode_request(&mut frame, self.correlation, client, request, ApiVersion::new(version), limits);
-        encoded.unwrap_or_else(|why| panic!("version {version} cannot say {request:?}: {why}"));
-        frame.freeze()
+        framed(("ottla-tests", self.correlation), version, request)
     }
 
     /// Creates a topic that is not there and waits until it is everywhere.
@@ -219,6 +214,15 @@ impl Side {
             std::thread::sleep(Duration::from_millis(2));
         }
     }
+}
+
+pub fn framed<R: Ask>((client, correlation): (&str, i32), version: i16, request: &R) -> Bytes {
+    let mut frame = BytesMut::new();
+    let limits = OutboundFrameLimits::new(i32::MAX as usize);
+    let client = Some(StrBytes::from(client));
+    let encoded = encode_request(&mut frame, correlation, client, request, ApiVersion::new(version), limits);
+    encoded.unwrap_or_else(|why| panic!("version {version} cannot say {request:?}: {why}"));
+    frame.freeze()
 }
 
 pub fn decoded<R: Ask>(version: i16, mut answer: Bytes) -> Outcome<R::Response> {

@@ -21,7 +21,7 @@ fn uuid(number: i32) -> [u8; 16] {
 impl History {
     /// Another run of it, or the same once more.
     pub fn register(&mut self, broker: BrokerId) {
-        let (run, previous) = (self.one_of(&[1, 2, 3, 4]), self.one_of(&[-1, self.epoch_of(broker)]));
+        let (run, previous) = (self.rng.one_of(&[1, 2, 3, 4]), self.rng.one_of(&[-1, self.epoch_of(broker)]));
         let request = BrokerRegistrationRequest {
             cluster_id: "cluster".into(),
             broker,
@@ -55,9 +55,9 @@ impl History {
     pub fn any_heartbeat(&mut self, broker: BrokerId) {
         let mut heartbeat = self.alive(broker);
         heartbeat.epoch += BrokerEpoch::from(self.slip());
-        heartbeat.metadata_offset = self.inherited.max(heartbeat.metadata_offset - self.one_of(&[0, 0, 0, 1, 4]));
-        heartbeat.wants_fence = self.one_in(8);
-        heartbeat.wants_shutdown |= self.one_in(10);
+        heartbeat.metadata_offset = self.inherited.max(heartbeat.metadata_offset - self.rng.one_of(&[0, 0, 0, 1, 4]));
+        heartbeat.wants_fence = self.rng.one_in(8);
+        heartbeat.wants_shutdown |= self.rng.one_in(10);
         self.heartbeat(&heartbeat);
     }
 
@@ -100,16 +100,16 @@ impl History {
     pub fn alter(&mut self, topic: &str, partition: PartitionIndex) {
         let id = TopicPartition { topic: self.image().topic_named(topic).expect("it is there").id(), partition };
         let Some(current) = self.image().partition(id).cloned() else { return };
-        let broker = current.leader.filter(|_| !self.one_in(30)).unwrap_or_else(|| self.one_of(&BROKERS));
-        let (mut members, changed) = (current.in_sync, self.one_of(&current.replicas));
+        let broker = current.leader.filter(|_| !self.rng.one_in(30)).unwrap_or_else(|| self.rng.one_of(&BROKERS));
+        let (mut members, changed) = (current.in_sync, self.rng.one_of(&current.replicas));
         if !members.contains(&changed) {
             members.push(changed);
-        } else if self.one_in(3) {
+        } else if self.rng.one_in(3) {
             members.retain(|member| *member != changed);
         }
         let (leader_epoch, partition_epoch) =
             (current.leader_epoch + self.slip(), current.partition_epoch + self.slip());
-        let (is_recovering, epoch) = (self.one_in(20), self.epoch_of(broker));
+        let (is_recovering, epoch) = (self.rng.one_in(20), self.epoch_of(broker));
         let mut request =
             format!("alter {topic} {partition} {leader_epoch} {partition_epoch} {is_recovering} {broker} {epoch}");
         let mut in_sync = Vec::new();

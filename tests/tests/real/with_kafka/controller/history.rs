@@ -88,17 +88,9 @@ impl History {
         self.image().broker(broker).map_or(-1, |broker| broker.epoch)
     }
 
-    pub fn one_in(&mut self, count: u64) -> bool {
-        self.rng.below(count) == 0
-    }
-
-    pub fn one_of<T: Clone>(&mut self, all: &[T]) -> T {
-        all[self.rng.below(all.len() as u64) as usize].clone()
-    }
-
     /// What is added to an epoch: mostly nothing.
     pub fn slip(&mut self) -> i32 {
-        if self.one_in(30) { self.one_of(&[-1, 1]) } else { 0 }
+        if self.rng.one_in(30) { self.rng.one_of(&[-1, 1]) } else { 0 }
     }
 }
 

@@ -14,7 +14,7 @@ impl History {
     /// One to three brokers, and their words.
     fn replicas(&mut self) -> (Vec<BrokerId>, String) {
         let mut left = BROKERS.to_vec();
-        let count = self.one_of(&[1, 2, 2, 3, 3]);
+        let count = self.rng.one_of(&[1, 2, 2, 3, 3]);
         let replicas: Vec<_> = (0..count).map(|_| left.remove(self.rng.below(left.len() as u64) as usize)).collect();
         let words = replicas.iter().map(|replica| format!(" {replica}")).collect();
         (replicas, words)
@@ -37,15 +37,16 @@ impl History {
     }
 
     pub fn elect(&mut self, topic: &str, partition: PartitionIndex) {
-        let kind = self.one_of(&[ElectionKind::Preferred, ElectionKind::Unclean]);
+        let kind = self.rng.one_of(&[ElectionKind::Preferred, ElectionKind::Unclean]);
         let decision = self.controller.elect_leaders(kind, Some(&[(topic.to_owned(), vec![partition])]));
         self.note(format!("elect {topic} {partition} {}", kind as i8), decision.map(|reply| code(&reply[0].1[0].1)));
     }
 
     /// Or takes that back.
     pub fn reassign(&mut self, topic: &str, partition: PartitionIndex) {
-        let (replicas, words) = self.one_in(2).then(|| self.replicas()).unzip();
-        let (asked, may_change_factor) = (Reassignment { topic: topic.into(), partition, replicas }, !self.one_in(4));
+        let (replicas, words) = self.rng.one_in(2).then(|| self.replicas()).unzip();
+        let (asked, may_change_factor) =
+            (Reassignment { topic: topic.into(), partition, replicas }, !self.rng.one_in(4));
         let decision = self.controller.alter_partition_reassignments(&[asked], may_change_factor);
         let request = format!("reassign {topic} {partition} {may_change_factor}{}", words.unwrap_or_default());
         self.note(request, decision.map(|reply| code(&reply[0])));
@@ -53,9 +54,9 @@ impl History {
 
     /// No topic: all brokers.
     pub fn configure(&mut self, topic: &str) {
-        let (name, value) = match self.one_in(3) {
-            true => ("unclean.leader.election.enable", self.one_of(&[None, Some("false"), Some("true")])),
-            false => ("min.insync.replicas", self.one_of(&[None, Some("1"), Some("2"), Some("2"), Some("3")])),
+        let (name, value) = match self.rng.one_in(3) {
+            true => ("unclean.leader.election.enable", self.rng.one_of(&[None, Some("false"), Some("true")])),
+            false => ("min.insync.replicas", self.rng.one_of(&[None, Some("1"), Some("2"), Some("2"), Some("3")])),
         };
         let resource = if topic.is_empty() { ConfigResource::all_brokers() } else { ConfigResource::topic(topic) };
         let operation = if value.is_some() { ConfigOperation::Set } else { ConfigOperation::Delete };
@@ -66,7 +67,8 @@ impl History {
 
     /// Turns eligible leader replicas on or off.
     pub fn feature(&mut self) {
-        let (level, kind) = if self.one_in(3) { (0, UpgradeKind::SafeDowngrade) } else { (1, UpgradeKind::Upgrade) };
+        let (level, kind) =
+            if self.rng.one_in(3) { (0, UpgradeKind::SafeDowngrade) } else { (1, UpgradeKind::Upgrade) };
         let update = FeatureUpdate { name: ELIGIBLE_LEADER_REPLICAS.into(), level, kind: Some(kind) };
         let decision = self.controller.update_features(&[update], false);
         self.note(format!("feature {ELIGIBLE_LEADER_REPLICAS} {level}"), decision.map(|reply| code(&reply)));

@@ -48,9 +48,9 @@ fn is_preparing(group: &DescribedGroup) -> bool {
 
 impl Group {
     fn step(&mut self, talk: &mut Talk<'_>) {
-        let seat = talk.one_of(&[0, 1]);
+        let seat = talk.rng.one_of(&[0, 1]);
         let seat = if self.members[seat].joining.is_some() { 1 - seat } else { seat };
-        let (member, is_zombie) = (&self.members[seat], talk.one_in(8));
+        let (member, is_zombie) = (&self.members[seat], talk.rng.one_in(8));
         let id = if is_zombie { member.earlier_id.clone() } else { member.id.clone() };
         let (instance, generation) = (member.instance.clone(), member.generation + talk.slip());
         let who = format!("{seat} {instance:?} (zombie {is_zombie}, has an id {}) in {generation}", !id.is_empty());
@@ -92,7 +92,7 @@ impl Group {
     /// Now and then somebody is left out.
     fn assignments(&self, talk: &mut Talk<'_>) -> Vec<SyncGroupRequestAssignment> {
         let offset = talk.next_offset();
-        let members = self.members.iter().enumerate().filter(|_| !talk.one_in(5));
+        let members = self.members.iter().enumerate().filter(|_| !talk.rng.one_in(5));
         let given = members.map(|(seat, member)| (member.id.clone(), Bytes::from(format!("{seat} at {offset}"))));
         given
             .map(|given| with(|one: &mut SyncGroupRequestAssignment| (one.member_id, one.assignment) = given))
@@ -101,13 +101,13 @@ impl Group {
 
     fn join(&mut self, talk: &mut Talk<'_>, seat: usize) {
         let member = &mut self.members[seat];
-        if member.instance.is_some() && talk.one_in(3) {
+        if member.instance.is_some() && talk.rng.one_in(3) {
             member.earlier_id = std::mem::take(&mut member.id);
         }
         let mut request = joining(&talk.name, &member.id);
         (request.session_timeout_ms, request.rebalance_timeout_ms) = (300_000, 300_000);
         request.group_instance_id = member.instance.clone();
-        let (version, protocols) = (talk.one_of(&[5, 9]), talk.one_of(&[0..2, 0..2, 0..2, 0..2, 0..1, 1..2]));
+        let (version, protocols) = (talk.rng.one_of(&[5, 9]), talk.rng.one_of(&[0..2, 0..2, 0..2, 0..2, 0..1, 1..2]));
         let what = format!(
             "JoinGroup {version} {seat} {:?} (has an id {}) with {protocols:?}",
             member.instance,
@@ -176,7 +176,7 @@ fn drawn_classic_groups_go_the_same_way() {
         compare_talks(both, "paired", |talk| {
             let mut group = Group::default();
             for (seat, member) in group.members.iter_mut().enumerate() {
-                member.instance = talk.one_in(2).then(|| text(&format!("static-{seat}")));
+                member.instance = talk.rng.one_in(2).then(|| text(&format!("static-{seat}")));
             }
             let mut steps = 0;
             while steps < DRAWS || group.members.iter().any(|member| member.joining.is_some()) {

@@ -27,23 +27,27 @@ struct Log {
 
 impl Log {
     fn next_of(&self, talk: &mut Talk<'_>, producer: usize) -> Sent {
-        let (sent, count) = (&self.sent[producer], talk.one_of(&[1, 2, 4]));
+        let (sent, count) = (&self.sent[producer], talk.rng.one_of(&[1, 2, 4]));
         let (epoch, next) = sent.last().map_or((0, 0), |(epoch, first, count)| (*epoch, first + count));
         match talk.rng.below(12) {
             // Differs: a log's very first batch begins at 0.
             _ if self.end == 0 => (0, 0, count),
-            0..3 if !sent.is_empty() => talk.one_of(sent),
-            3 => (epoch + 1, talk.one_of(&[0, 0, next]), count),
+            0..3 if !sent.is_empty() => talk.rng.one_of(sent),
+            3 => (epoch + 1, talk.rng.one_of(&[0, 0, next]), count),
             _ => (epoch, (next + talk.slip()).max(0), count),
         }
     }
 
     fn produce(&mut self, talk: &mut Talk<'_>) {
-        let producer = talk.one_of(&[0, 0, 1]);
+        let producer = talk.rng.one_of(&[0, 0, 1]);
         let sent @ (epoch, sequence, count) = self.next_of(talk, producer);
-        let (first, value) = (TIME + 100 * talk.rng.below(8) as i64, vec![b'.'; talk.one_of(&[1, 100, 1_500])]);
+        let (first, value) = (TIME + 100 * talk.rng.below(8) as i64, vec![b'.'; talk.rng.one_of(&[1, 100, 1_500])]);
         let mut batch = batch_at(first, &vec![&*value; count as usize]).from_producer(producer as i64, epoch, sequence);
-        batch.records.iter_mut().skip(1).for_each(|record| record.timestamp_delta = talk.one_of(&[-100, 0, 100, 200]));
+        batch
+            .records
+            .iter_mut()
+            .skip(1)
+            .for_each(|record| record.timestamp_delta = talk.rng.one_of(&[-100, 0, 100, 200]));
         let times: Vec<_> = batch.records.iter().map(|record| first + record.timestamp_delta - TIME).collect();
         batch.max_timestamp = TIME + times.iter().max().expect("it has records");
         let told = talk
@@ -78,7 +82,7 @@ impl Log {
     }
 
     fn fetch(&self, talk: &mut Talk<'_>) {
-        let (offset, bytes) = (self.any_offset(talk), talk.one_of(&[0, 1, 500, 8_000, 1 << 20]));
+        let (offset, bytes) = (self.any_offset(talk), talk.rng.one_of(&[0, 1, 500, 8_000, 1 << 20]));
         let partition = with(|one: &mut FetchPartition| {
             (one.partition, one.fetch_offset, one.partition_max_bytes) = (talk.seed, offset, bytes)
         });
@@ -98,8 +102,8 @@ impl Log {
     fn list(&self, talk: &mut Talk<'_>) {
         // Differs: the record with the largest time is not told once it is deleted.
         let largest = if self.start == 0 { -3 } else { -2 };
-        let time = if talk.one_in(2) {
-            talk.one_of(&[-1, -2, largest, largest, -4])
+        let time = if talk.rng.one_in(2) {
+            talk.rng.one_of(&[-1, -2, largest, largest, -4])
         } else {
             TIME + 50 * talk.rng.below(21) as i64
         };
@@ -119,7 +123,7 @@ fn drawn_logs_go_the_same_way() {
         compare_talks(both, "logged", |talk| {
             let mut log = Log::default();
             for _ in 0..DRAWS {
-                if talk.one_in(12) {
+                if talk.rng.one_in(12) {
                     log.delete(talk)
                 } else {
                     log.produce(talk)

@@ -54,19 +54,19 @@ impl Member {
         // Differs: a static member may join again under the id that it has not left with.
         self.run += u32::from(is_joining && self.instance.is_some() && !self.has_left);
         self.has_left = false;
-        let epoch = if is_joining || !talk.one_in(3) { self.epoch } else { (self.epoch + talk.slip()).max(1) };
+        let epoch = if is_joining || !talk.rng.one_in(3) { self.epoch } else { (self.epoch + talk.slip()).max(1) };
         let mut request = self.request(talk, epoch);
         // Differs: a member that subscribes to nothing.
-        let topics = (is_joining || talk.one_in(6))
-            .then(|| talk.one_of(&[&TOPICS[..], &TOPICS[..], &TOPICS[..1], &TOPICS[1..]]));
+        let topics = (is_joining || talk.rng.one_in(6))
+            .then(|| talk.rng.one_of(&[&TOPICS[..], &TOPICS[..], &TOPICS[..1], &TOPICS[1..]]));
         request.subscribed_topic_names = topics.map(|topics| topics.iter().map(|topic| text(topic)).collect());
         if is_joining {
             (request.rebalance_timeout_ms, request.server_assignor) = (300_000, Some(text("range")));
         }
-        if !talk.one_in(3) {
+        if !talk.rng.one_in(3) {
             self.owned = self.given.clone();
         }
-        let owned = (is_joining || !talk.one_in(4)).then_some(&self.owned);
+        let owned = (is_joining || !talk.rng.one_in(4)).then_some(&self.owned);
         request.topic_partitions = owned.map(|owned| {
             let topics = TOPICS.iter().zip(owned.clone()).filter(|(_, some)| !some.is_empty());
             topics
@@ -83,18 +83,18 @@ impl Member {
         talk.hear(what, (told.error_code, told.member_epoch, &given));
         if told.error_code != 0 {
             self.forget();
-        } else if !talk.one_in(10) {
+        } else if !talk.rng.one_in(10) {
             self.epoch = told.member_epoch;
             self.given = given.unwrap_or_else(|| self.given.clone());
         }
     }
 
     fn leave(&mut self, talk: &mut Talk<'_>) {
-        let epoch = if self.instance.is_some() { talk.one_of(&[-1, -2, -2]) } else { -1 };
+        let epoch = if self.instance.is_some() { talk.rng.one_of(&[-1, -2, -2]) } else { -1 };
         let told = talk.ask(1, &self.request(talk, epoch));
         talk.hear(format!("{} leaves with {epoch}", self.id()), (told.error_code, told.member_epoch));
         self.has_left = told.error_code == 0;
-        self.run += talk.one_of(&[0, 1, 1]);
+        self.run += talk.rng.one_of(&[0, 1, 1]);
         self.forget();
     }
 
@@ -151,11 +151,11 @@ fn drawn_consumer_groups_go_the_same_way() {
         compare_talks(both, TOPICS[0], |talk| {
             let mut members = [0, 1, 2].map(|seat| Member {
                 seat,
-                instance: talk.one_in(3).then(|| format!("static-{seat}")),
+                instance: talk.rng.one_in(3).then(|| format!("static-{seat}")),
                 ..Member::default()
             });
             for _ in 0..DRAWS {
-                let member = &mut members[talk.one_of(&[0, 1, 2])];
+                let member = &mut members[talk.rng.one_of(&[0, 1, 2])];
                 match talk.rng.below(20) {
                     0 => talk.delete(),
                     1..3 => member.leave(talk),

@@ -52,16 +52,16 @@ impl Producer {
         request.transaction_timeout_ms = 900_000;
         match epoch {
             Some(epoch) => (request.producer_id, request.producer_epoch) = (self.id, epoch),
-            None => self.is_bumped = talk.one_in(2),
+            None => self.is_bumped = talk.rng.one_in(2),
         }
-        let version = talk.one_of(&[3, 4, 5]);
+        let version = talk.rng.one_of(&[3, 4, 5]);
         let told = talk.ask(version, &request);
         talk.hear(format!("InitProducerId {version} in {epoch:?}"), (told.error_code, told.producer_epoch));
     }
 
     fn announce(&self, talk: &mut Talk<'_>, epoch: i16) {
-        let version = talk.one_of(&[1, 3]);
-        if talk.one_in(3) {
+        let version = talk.rng.one_of(&[1, 3]);
+        if talk.rng.one_in(3) {
             let request = with(|request: &mut AddOffsetsToTxnRequest| {
                 (request.transactional_id, request.group_id) = (text(&talk.name), text(&talk.name));
                 (request.producer_id, request.producer_epoch) = (self.id, epoch);
@@ -86,7 +86,7 @@ impl Producer {
         let mut request = producing(Some(&talk.name), self.id, epoch, sequence);
         let topic = &mut request.topic_data[0];
         (topic.name, topic.partition_data[0].index) = (text(talk.topic), talk.seed);
-        let version = if self.is_bumped { 12 } else { talk.one_of(&[9, 11]) };
+        let version = if self.is_bumped { 12 } else { talk.rng.one_of(&[9, 11]) };
         let told = talk.ask(version, &request).responses.remove(0).partition_responses.remove(0);
         self.has_written |= told.error_code == 0;
         talk.hear(format!("Produce {version} in {epoch} at {sequence}"), (told.error_code, told.base_offset));
@@ -96,7 +96,7 @@ impl Producer {
         let mut request = offsets(&talk.name, self.id, epoch, ("", -1));
         (request.group_id, request.topics[0].name) = (text(&talk.name), text(talk.topic));
         request.topics[0].partitions[0].committed_offset = talk.next_offset();
-        let version = if self.is_bumped { 5 } else { talk.one_of(&[3, 4]) };
+        let version = if self.is_bumped { 5 } else { talk.rng.one_of(&[3, 4]) };
         let told = talk.ask(version, &request);
         talk.hear(format!("TxnOffsetCommit {version} in {epoch}"), told.topics[0].partitions[0].error_code);
     }
@@ -104,8 +104,8 @@ impl Producer {
     fn end(&self, talk: &mut Talk<'_>, epoch: i16) {
         // Differs: a commit that comes after its transaction was aborted.
         let is_late = self.is_bumped && self.state == "CompleteAbort" && epoch + 1 == self.epoch;
-        let is_committed = talk.one_in(2) && !is_late;
-        let version = if self.is_bumped { 5 } else { talk.one_of(&[1, 4]) };
+        let is_committed = talk.rng.one_in(2) && !is_late;
+        let version = if self.is_bumped { 5 } else { talk.rng.one_of(&[1, 4]) };
         let told = talk.ask(version, &ending(&talk.name, self.id, epoch, is_committed));
         talk.hear(
             format!("EndTxn {version} in {epoch}, committed {is_committed}"),
@@ -130,7 +130,7 @@ impl Producer {
         talk.see(("producer", known.map(|one| (one.producer_epoch, one.last_sequence, one.current_txn_start_offset))));
         self.sequence =
             known.filter(|one| one.producer_epoch == i32::from(self.epoch)).map_or(0, |one| one.last_sequence + 1);
-        let require_stable = talk.one_in(2);
+        let require_stable = talk.rng.one_in(2);
         talk.see_offsets(require_stable);
     }
 }

@@ -1,0 +1,177 @@
+//! The two coordinators: frames in, frames out, and time only where it is said to pass.
+
+use std::{
+    collections::BTreeMap,
+    io::{Read, Write},
+    path::Path,
+    process::{Child, Stdio},
+};
+
+use bytes::{Buf, Bytes};
+use kafka_wire::{
+    CreatePartitionsRequest, FindCoordinatorRequest, MetadataRequest, create_partitions_request::CreatePartitionsTopic,
+};
+use kafka_wire_core::Uuid;
+use ottla_contract::frames;
+use ottla_core::config::BrokerConfig;
+use ottla_tests::fuzz::{DrivenBroker, Files};
+
+use crate::{
+    tools::kafka,
+    with_kafka::answers::{Ask, decoded, framed, text, with},
+};
+
+pub trait Side {
+    /// Without groups and topics.
+    fn begin(&mut self, configs: &[(&str, String)]);
+    /// On a connection of its own.
+    fn send(&mut self, frame: Bytes);
+    fn wait(&mut self, millis: u64);
+    /// Another coordinator takes over the log. What waited is never answered.
+    fn restart(&mut self);
+    /// In place of the one of that name, if there is one.
+    fn create(&mut self, topic: &'static str, partitions: i32) -> Uuid;
+    fn grow(&mut self, topic: &'static str, partitions: i32);
+    /// From their correlation ids on.
+    fn take_answers(&mut self) -> Vec<Bytes>;
+}
+
+pub struct Kafka {
+    program: Child,
+    answers: Vec<Bytes>,
+    topics: BTreeMap<&'static str, u128>,
+}
+
+impl Kafka {
+    pub fn start() -> Self {
+        let source = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/real/with_kafka/coordinator/Coordinate.java");
+        let program = kafka(source.to_str().unwrap()).stdin(Stdio::piped()).stdout(Stdio::piped()).spawn();
+        Self { program: program.expect("Java starts"), answers: Vec::new(), topics: BTreeMap::new() }
+    }
+
+    fn say(&mut self, command: &str, frame: &[u8]) {
+        let said = [&(command.len() as u16).to_be_bytes(), command.as_bytes(), frame].concat();
+        self.program.stdin.as_mut().unwrap().write_all(&said).expect("it reads");
+        while let length @ 1.. = self.read(4).get_u32() {
+            let answer = self.read(length as usize);
+            self.answers.push(answer);
+        }
+    }
+
+    fn read(&mut self, length: usize) -> Bytes {
+        let mut bytes = vec![0; length];
+        self.program.stdout.as_mut().unwrap().read_exact(&mut bytes).expect("it answers");
+        bytes.into()
+    }
+}
+
+impl Drop for Kafka {
+    fn drop(&mut self) {
+        _ = self.program.kill().and_then(|()| self.program.wait());
+    }
+}
+
+impl Side for Kafka {
+    fn begin(&mut self, configs: &[(&str, String)]) {
+        let configs: String = configs.iter().map(|(name, value)| format!(" {name} {value}")).collect();
+        self.say(&format!("begin{configs}"), &[]);
+    }
+
+    fn send(&mut self, frame: Bytes) {
+        self.say("request", &frame);
+    }
+
+    fn wait(&mut self, millis: u64) {
+        self.say(&format!("wait {millis}"), &[]);
+    }
+
+    fn restart(&mut self) {
+        self.say("restart", &[]);
+    }
+
+    fn create(&mut self, topic: &'static str, partitions: i32) -> Uuid {
+        let id = self.topics.values().max().map_or(100, |latest| latest + 1);
+        self.topics.insert(topic, id);
+        self.grow(topic, partitions);
+        Uuid::from_bytes(id.to_be_bytes())
+    }
+
+    fn grow(&mut self, topic: &'static str, partitions: i32) {
+        self.say(&format!("topic {topic} {} {partitions}", self.topics[topic]), &[]);
+    }
+
+    fn take_answers(&mut self) -> Vec<Bytes> {
+        std::mem::take(&mut self.answers)
+    }
+}
+
+/// A whole broker.
+pub struct Ours {
+    broker: DrivenBroker,
+    config: BrokerConfig,
+    connections: u64,
+}
+
+impl Ours {
+    pub fn new() -> Self {
+        Self { broker: DrivenBroker::on(Files::new()), config: BrokerConfig::default(), connections: 0 }
+    }
+
+    fn ask_bytes(&mut self, frame: Bytes) -> Bytes {
+        self.send(frame);
+        let [answer] = self.take_answers().try_into().expect("one answer");
+        answer
+    }
+
+    fn ask<R: Ask>(&mut self, version: i16, request: &R) -> R::Response {
+        decoded::<R>(version, self.ask_bytes(framed(("operator", 0), version, request))).answer().expect("an answer")
+    }
+}
+
+impl Side for Ours {
+    fn begin(&mut self, configs: &[(&str, String)]) {
+        *self = Self::new();
+        (self.config.offsets_partitions, self.config.offsets_replication_factor) = (1, 1);
+        configs.iter().for_each(|(name, value)| self.config.set(name, value).expect("a config"));
+        self.restart();
+    }
+
+    fn send(&mut self, frame: Bytes) {
+        self.connections += 1;
+        let connection = self.broker.connect(self.connections);
+        self.broker.send(connection, frame);
+        self.wait(0);
+    }
+
+    fn wait(&mut self, millis: u64) {
+        self.broker.wait(millis * 1_000);
+    }
+
+    fn restart(&mut self) {
+        self.broker.restart(self.config.clone());
+        self.wait(0);
+        self.ask(3, &with(|request: &mut FindCoordinatorRequest| request.key = text("any")));
+    }
+
+    fn create(&mut self, topic: &'static str, partitions: i32) -> Uuid {
+        self.ask_bytes(frames::delete_topic(0, topic));
+        self.ask_bytes(frames::create_topic(0, topic, partitions, &[]));
+        let all = self.ask(12, &with(|request: &mut MetadataRequest| request.topics = None)).topics;
+        all.iter().find(|one| one.name.as_deref() == Some(topic)).expect("it is created").topic_id
+    }
+
+    fn grow(&mut self, topic: &'static str, partitions: i32) {
+        let topic = with(|one: &mut CreatePartitionsTopic| {
+            (one.name, one.count, one.assignments) = (text(topic), partitions, None)
+        });
+        let request =
+            with(|request: &mut CreatePartitionsRequest| (request.topics, request.timeout_ms) = (vec![topic], 1_000));
+        assert_eq!(self.ask(3, &request).results[0].error_code, 0);
+    }
+
+    fn take_answers(&mut self) -> Vec<Bytes> {
+        let sent = std::mem::take(&mut self.broker.sent);
+        sent.keys().for_each(|connection| self.broker.hang_up(*connection));
+        sent.into_values().map(|frame| Bytes::from(frame).slice(4..)).collect()
+    }
+}
