@@ -7,6 +7,9 @@
 //!
 //! It works in steps of one load each, so that requests are answered in between. S4: the last record of each key stays, in order;
 //! nothing at or beyond the last stable offset is touched.
+//!
+//! Differs from Kafka: a batch without records holds the place of those that are gone; a producer's last marker stays whole,
+//! where Kafka empties it; and with `max.compaction.lag.ms`, dirty segments from before a restart are overdue at once.
 
 mod filter;
 mod keys;
@@ -96,16 +99,18 @@ impl Compaction {
         let ends = log.sealed.iter().skip(1).map(|next| next.base_offset()).chain([log.active.base_offset()]);
         // Without a lag nothing waits, not even for a record of the future.
         let is_ripe = |segment: &Segment| lag_min == 0 || !segment.has_records() || age(segment.latest()) >= lag_min;
-        let settled = log.sealed.iter().zip(ends).take_while(|(segment, end)| *end <= stable && is_ripe(segment));
-        let (mut segments, mut dirty, mut clean, mut is_overdue) = (Vec::new(), 0, 0, false);
+        let sealed = log.sealed.iter().zip(ends);
+        let is_overdue = sealed.clone().any(|(segment, end)| end > cleaned_to && age(segment.earliest()) > lag_max);
+        let settled = sealed.take_while(|(segment, end)| *end <= stable && is_ripe(segment));
+        let (mut segments, mut dirty, mut clean) = (Vec::new(), 0, 0);
         for (segment, end) in settled {
             match end > cleaned_to {
-                true => (dirty, is_overdue) = (dirty + segment.size(), is_overdue || age(segment.earliest()) > lag_max),
+                true => dirty += segment.size(),
                 false => clean += segment.size(),
             }
             segments.push(segment.clone());
         }
-        let is_worth_it = dirty as f64 >= config.dirty_ratio_min.0 * (dirty + clean) as f64;
+        let is_worth_it = dirty as f64 > config.dirty_ratio_min.0 * (dirty + clean) as f64;
         if dirty == 0 || !(is_worth_it || is_overdue) || log.is_swapping() {
             return None;
         }

@@ -9,7 +9,7 @@ use super::{
 use crate::{
     error::ErrorCode,
     ids::Offset,
-    record::{Batch, BatchHeader, DECOMPRESSED_BYTES_MAX, TimestampType},
+    record::{Batch, BatchHeader, DECOMPRESSED_BYTES_MAX},
     time::Timestamp,
 };
 
@@ -91,10 +91,6 @@ impl Log {
         }
         let leader_epoch = header.partition_leader_epoch;
         let start = self.log_start_offset();
-        if header.timestamp_type() == TimestampType::LogAppendTime {
-            let (timestamp, offset) = (header.max_timestamp, header.base_offset.max(start));
-            return Some(TimestampSearch::Found { timestamp, offset, leader_epoch });
-        }
         let records = batch()?.records(DECOMPRESSED_BYTES_MAX).ok()?;
         let first =
             records.map_while(Result::ok).find(|record| record.timestamp >= at_or_after && record.offset >= start)?;

@@ -165,9 +165,9 @@ impl Segment {
         if self.state.max_timestamp.0 >= 0 { self.state.max_timestamp } else { self.modified }
     }
 
-    /// The time of its first batch, where that is known.
+    /// The time of its first batch. Of one that was sealed before this run that is not read, and may be any.
     pub fn earliest(&self) -> Timestamp {
-        self.state.first_timestamp.filter(|first| first.0 >= 0).unwrap_or(self.latest())
+        self.state.first_timestamp.map_or(Timestamp(0), |first| if first.0 >= 0 { first } else { self.latest() })
     }
 
     /// One without has no age that outlasts a restart.

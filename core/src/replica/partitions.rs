@@ -132,7 +132,8 @@ impl Partitions {
 
     /// When `on_tick` has something to do.
     pub fn next_deadline(&self, dir: &LogDir, now: Instant) -> Option<Instant> {
-        let own = sooner(sooner(self.retention_at, self.checkpoint_at), self.expiration_at);
+        // The first tick sets the times, so it waits for nothing else.
+        let own = sooner(sooner(self.retention_at.or(Some(now)), self.checkpoint_at), self.expiration_at);
         let own = sooner(sooner(own, self.high_watermarks_at), self.cleaner.next_deadline(dir));
         sooner(sooner(own, self.replication.next_deadline(now)), dir.next_deadline())
     }
@@ -142,7 +143,6 @@ impl Partitions {
     pub fn on_tick(&mut self, turn: &mut Turn<'_>, dir: &mut LogDir, config: &BrokerConfig) -> Vec<TopicPartition> {
         let (now, mut moved) = (turn.now.monotonic, Vec::new());
         dir.on_tick(turn);
-        // The first tick only sets the times.
         if is_due(&mut self.retention_at, now, config.retention_check) {
             let shortened = |(id, of): (&TopicPartition, &mut Partition)| of.apply_retention(turn, dir).then_some(*id);
             moved.extend(self.partitions.iter_mut().filter_map(shortened));

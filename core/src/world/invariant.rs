@@ -22,6 +22,7 @@ mod producers;
 mod quorum;
 mod repeat;
 mod replication;
+mod reverts;
 mod stranded;
 mod transactions;
 

@@ -100,6 +100,10 @@ impl DrivenBroker {
         self.now = end;
     }
 
+    pub fn wall(&self) -> Timestamp {
+        Timestamp(WALL_START + (self.now.0 / 1000) as i64)
+    }
+
     /// What is on its disk.
     pub fn files(&self) -> Files {
         let read = |file: FileName| self.disk.load(&file, 0, u64::MAX).map(|bytes| (file, bytes));
@@ -116,7 +120,7 @@ impl DrivenBroker {
     fn take(&mut self, input: Input<NodeCall>) {
         let mut inputs = VecDeque::from([input]);
         while let Some(input) = inputs.pop_front() {
-            let wall = Timestamp(WALL_START + (self.now.0 / 1000) as i64);
+            let wall = self.wall();
             let mut effects = Vec::new();
             self.node.handle(Now { monotonic: self.now, wall }, input, &mut effects);
             inputs.extend(effects.into_iter().filter_map(|effect| self.carry_out(effect)));

@@ -2,6 +2,7 @@
 
 mod answers;
 mod apache;
+mod clocked;
 mod cluster;
 mod console;
 mod consumer;
@@ -9,6 +10,7 @@ mod controller;
 mod coordinator;
 mod dump;
 mod dump_log;
+mod log;
 mod metadata_log;
 mod producer;
 mod quorum_state;

@@ -109,7 +109,7 @@ impl Filter {
     fn left_of_marker(&mut self, batch: &Batch) -> Result<Left, BatchError> {
         let header = batch.header();
         let had_records = self.in_transaction.remove(&header.producer_id);
-        if had_records || self.is_last_of_producer(header) || header.last_offset() >= self.known_to {
+        if had_records || header.last_offset() >= self.known_to {
             return Ok(Left::All);
         }
         match header.delete_horizon() {
@@ -117,7 +117,7 @@ impl Filter {
                 let records = batch.records(DECOMPRESSED_BYTES_MAX)?.collect::<Result<Vec<_>, _>>()?;
                 Ok(Left::Part(batch.with_only(&records, Some(self.horizon))?))
             }
-            Some(horizon) if horizon <= self.now => Ok(Left::Nothing),
+            Some(horizon) if horizon <= self.now && !self.is_last_of_producer(header) => Ok(Left::Nothing),
             Some(_) => Ok(Left::All),
         }
     }

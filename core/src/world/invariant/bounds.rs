@@ -73,7 +73,7 @@ fn too_dirty(topics: &Topics, partition: &Partition, now: Timestamp) -> Option<S
     let (clean, dirty): (Vec<_>, Vec<_>) = settled.partition(|(_, end)| *end <= cleaned_to);
     let bytes = |segments: &[(&Segment, i64)]| segments.iter().map(|(segment, _)| segment.size()).sum::<u64>();
     let (clean, dirty) = (bytes(&clean), bytes(&dirty));
-    let is_due = dirty > 0 && dirty as f64 >= config.dirty_ratio_min.0 * (dirty + clean) as f64;
+    let is_due = dirty as f64 > config.dirty_ratio_min.0 * (dirty + clean) as f64;
     (is_due && config.cleanup_policy.is_compacted)
         .then(|| format!("{dirty} bytes from {cleaned_to} on are not compacted, and {clean} are"))
 }

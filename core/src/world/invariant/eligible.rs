@@ -8,7 +8,7 @@
 
 use std::sync::Arc;
 
-use super::ghost::records;
+use super::{ghost::records, reverts::Revert};
 use crate::{
     controller::{ELIGIBLE_LEADER_REPLICAS, Image},
     ids::{BrokerId, Offset, TopicPartition},
@@ -30,6 +30,7 @@ pub(super) struct Clearings {
     unregistered: SortedSet<BrokerId>,
     /// Of each broker, the last record that registered it when it was unregistered.
     returned: SortedMap<BrokerId, Offset>,
+    reverts: SortedMap<TopicPartition, Revert>,
 }
 
 impl Clearings {
@@ -49,12 +50,13 @@ impl Clearings {
                 Some(MetadataRecord::FeatureLevel(of)) => {
                     self.were_turned_off |= *of.name == *ELIGIBLE_LEADER_REPLICAS && of.feature_level == 0;
                 }
-                Some(MetadataRecord::PartitionChange(of))
-                    if of.isr.is_some() || of.eligible_leader_replicas.is_some() || of.last_known_elr.is_some() =>
-                {
+                Some(MetadataRecord::PartitionChange(of)) => {
                     let id = TopicPartition { topic: of.topic_id, partition: of.partition_id };
-                    self.changed.insert(id, record.offset);
-                    self.on_in_sync(id, &of.isr.unwrap_or_default(), record.offset);
+                    self.reverts.entry(id).or_default().on_change(&of);
+                    if of.isr.is_some() || of.eligible_leader_replicas.is_some() || of.last_known_elr.is_some() {
+                        self.changed.insert(id, record.offset);
+                        self.on_in_sync(id, &of.isr.unwrap_or_default(), record.offset);
+                    }
                 }
                 _ => {}
             }
@@ -65,6 +67,11 @@ impl Clearings {
         for replica in replicas {
             self.in_sync.insert((id, *replica), at);
         }
+    }
+
+    /// Who is in sync only because a move was cancelled.
+    pub fn declared_in_sync(&self, id: TopicPartition) -> Option<BrokerId> {
+        self.reverts.get(&id)?.declared
     }
 
     /// Whether its broker came back from being unregistered since it last was in sync: the partition does not wait for what it has.

@@ -111,7 +111,7 @@ impl Invariants {
     /// Whoever is elected uncleanly may lack what was committed. So may one whose log is damaged: it cannot tell a write that was
     /// lost from one that was never made, and stays eligible (decision 13).
     fn on_elected(&mut self, server: &Server, id: TopicPartition) {
-        let is_unclean = is_elected_uncleanly(server, id);
+        let is_unclean = is_elected_uncleanly(server, id, self.quorum.clearings.declared_in_sync(id));
         if is_unclean {
             self.mark("an unclean election");
         }
@@ -278,9 +278,9 @@ impl Invariants {
 }
 
 /// By its topic's leave. Who led last is elected in that way without it, and excuses nothing.
-fn is_elected_uncleanly(server: &Server, id: TopicPartition) -> bool {
+fn is_elected_uncleanly(server: &Server, id: TopicPartition, declared: Option<BrokerId>) -> bool {
     let Some(topics) = server.node.as_ref().and_then(|node| node.topics()) else { return false };
-    recovering(server, id).is_some()
+    (recovering(server, id).is_some() || declared == Some(server.id))
         && topics.partitions.get(id).is_some_and(|partition| partition.config().unclean_leader_election)
 }
 

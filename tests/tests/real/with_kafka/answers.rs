@@ -26,6 +26,8 @@ mod transactions;
 use kafka_wire_core::StrBytes;
 
 pub use both::{Both, compare, compare_clusters};
+pub use produce::producing;
+pub use records::batch_at;
 pub use side::{Ask, Outcome, Side, decoded, framed};
 
 /// A message with some of its fields set. The messages can grow fields, so that they cannot be written in one go.

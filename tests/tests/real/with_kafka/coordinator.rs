@@ -12,8 +12,9 @@ use ottla_tests::effort::Effort;
 use self::{
     history::History,
     member::{Member, Protocol},
-    side::{Kafka, Ours, Side},
+    side::{Kafka, Side},
 };
+use super::clocked::Clocked;
 
 /// What a member may speak when it starts: in a third of the histories each.
 const PROTOCOLS: [&[Protocol]; 3] =
@@ -74,7 +75,7 @@ fn drawn(side: &mut dyn Side, seed: u64) -> Vec<String> {
 #[test]
 fn our_group_coordinator_answers_as_that_of_apache_kafka() {
     let count = if Effort::asked() == Effort::Full { 3_000 } else { 90 };
-    let (mut kafka, mut ours) = (Kafka::start(), Ours::new());
+    let (mut kafka, mut ours) = (Kafka::start(), Clocked::start(&[]));
     let (mut unseen, mut lines, mut differences) = (STATES.to_vec(), 0, Vec::new());
     for seed in (0..count).chain(RARE) {
         let (theirs, ours) = (drawn(&mut kafka, seed), drawn(&mut ours, seed));

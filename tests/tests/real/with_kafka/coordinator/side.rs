@@ -13,12 +13,13 @@ use kafka_wire::{
 };
 use kafka_wire_core::Uuid;
 use ottla_contract::frames;
-use ottla_core::config::BrokerConfig;
-use ottla_tests::fuzz::{DrivenBroker, Files};
 
 use crate::{
     tools::kafka,
-    with_kafka::answers::{Ask, decoded, framed, text, with},
+    with_kafka::{
+        answers::{text, with},
+        clocked::Clocked,
+    },
 };
 
 pub trait Side {
@@ -105,52 +106,22 @@ impl Side for Kafka {
     }
 }
 
-/// A whole broker.
-pub struct Ours {
-    broker: DrivenBroker,
-    config: BrokerConfig,
-    connections: u64,
-}
-
-impl Ours {
-    pub fn new() -> Self {
-        Self { broker: DrivenBroker::on(Files::new()), config: BrokerConfig::default(), connections: 0 }
-    }
-
-    fn ask_bytes(&mut self, frame: Bytes) -> Bytes {
-        self.send(frame);
-        let [answer] = self.take_answers().try_into().expect("one answer");
-        answer
-    }
-
-    fn ask<R: Ask>(&mut self, version: i16, request: &R) -> R::Response {
-        decoded::<R>(version, self.ask_bytes(framed(("operator", 0), version, request))).answer().expect("an answer")
-    }
-}
-
-impl Side for Ours {
+impl Side for Clocked {
     fn begin(&mut self, configs: &[(&str, String)]) {
-        *self = Self::new();
-        (self.config.offsets_partitions, self.config.offsets_replication_factor) = (1, 1);
-        configs.iter().for_each(|(name, value)| self.config.set(name, value).expect("a config"));
-        self.restart();
+        *self = Self::start(configs);
+        self.ask(3, &with(|request: &mut FindCoordinatorRequest| request.key = text("any")));
     }
 
     fn send(&mut self, frame: Bytes) {
-        self.connections += 1;
-        let connection = self.broker.connect(self.connections);
-        self.broker.send(connection, frame);
-        self.wait(0);
+        Self::send(self, frame);
     }
 
     fn wait(&mut self, millis: u64) {
-        self.broker.wait(millis * 1_000);
+        Self::wait(self, millis);
     }
 
     fn restart(&mut self) {
-        self.broker.restart(self.config.clone());
-        self.wait(0);
-        self.ask(3, &with(|request: &mut FindCoordinatorRequest| request.key = text("any")));
+        Self::restart(self);
     }
 
     fn create(&mut self, topic: &'static str, partitions: i32) -> Uuid {
@@ -170,8 +141,6 @@ impl Side for Ours {
     }
 
     fn take_answers(&mut self) -> Vec<Bytes> {
-        let sent = std::mem::take(&mut self.broker.sent);
-        sent.keys().for_each(|connection| self.broker.hang_up(*connection));
-        sent.into_values().map(|frame| Bytes::from(frame).slice(4..)).collect()
+        Self::take_answers(self)
     }
 }
