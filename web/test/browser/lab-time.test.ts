@@ -64,6 +64,8 @@ describe.each(BROWSERS)('in %s', (_, start) => {
        const event = (await fork.events(1, 'world'))[0];
        const until = await fork.stepUntil({ events: ['BrokerStarted'] });
        const still = await lab.state();
+       // A seek ends behind all that happens at its moment, which may be more than the step that was waited for.
+       const written = await fork.seek(until.now);
        const journal = await fork.journal();
        const again = await ottla.Lab.open(journal);
        const replayed = await again.seek(until.now);
@@ -72,7 +74,7 @@ describe.each(BROWSERS)('in %s', (_, start) => {
        await Promise.all([lab, fork, again].map(each => each.close()));
        const closed = await lab.state().catch(error => error.code);
        return { now, same: still.digest === digest, brokers: killed.brokers.map(({ state }) => state), event, reached: until.reached,
-         replayed: replayed.digest === until.digest, notes: replayed.notes, refused, unopened, closed };`,
+         replayed: replayed.digest === written.digest, notes: replayed.notes, refused, unopened, closed };`,
     );
     expect(seen).toMatchObject({
       now: 9e6,
