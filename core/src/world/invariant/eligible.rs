@@ -16,9 +16,9 @@ use crate::{
     sorted::{SortedMap, SortedSet},
 };
 
-/// Offsets of the metadata log.
+/// What the metadata log has said of who may lead. The offsets are its own.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Clearings {
+pub(super) struct Eligibility {
     /// Of each topic, the last record that cleared them. No name: of all topics.
     cleared: SortedMap<Arc<str>, Offset>,
     /// Of each partition, the last record that said anything of who may lead it.
@@ -33,7 +33,7 @@ pub(super) struct Clearings {
     reverts: SortedMap<TopicPartition, Revert>,
 }
 
-impl Clearings {
+impl Eligibility {
     pub fn on_committed(&mut self, batch: &Batch) {
         for record in records(batch).filter(|_| !batch.header().is_control()) {
             match record.value.and_then(|value| MetadataRecord::decode(&value).ok()) {
@@ -103,7 +103,7 @@ mod tests {
     const ID: TopicPartition = TopicPartition { topic: TopicId([7; 16]), partition: 0 };
 
     /// Of a partition of the topic `t` that is made, and of which `later` is said.
-    fn after(later: &[MetadataRecord]) -> (Clearings, Image) {
+    fn after(later: &[MetadataRecord]) -> (Eligibility, Image) {
         let placed = PartitionRegistration::new(vec![BrokerId(1)], vec![DirectoryId::UNASSIGNED], vec![BrokerId(1)]);
         let topic = TopicRecord { name: "t".into(), topic_id: ID.topic };
         let made = [MetadataRecord::Topic(topic), MetadataRecord::Partition(placed.to_record(ID))];
@@ -112,14 +112,14 @@ mod tests {
             image.apply(record, offset);
             batch.append(Timestamp(0), None, Some(&record.encode()), &[]);
         }
-        let mut clearings = Clearings::default();
-        clearings.on_committed(&batch.finish(None));
-        (clearings, image)
+        let mut eligibility = Eligibility::default();
+        eligibility.on_committed(&batch.finish(None));
+        (eligibility, image)
     }
 
     fn is_excused(later: &[MetadataRecord]) -> bool {
-        let (clearings, image) = after(later);
-        clearings.has_left_nobody(&image, ID)
+        let (eligibility, image) = after(later);
+        eligibility.has_left_nobody(&image, ID)
     }
 
     #[test]

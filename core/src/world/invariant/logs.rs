@@ -111,18 +111,18 @@ impl Invariants {
     /// Whoever is elected uncleanly may lack what was committed. So may one whose log is damaged: it cannot tell a write that was
     /// lost from one that was never made, and stays eligible (decision 13).
     fn on_elected(&mut self, server: &Server, id: TopicPartition) {
-        let is_unclean = is_elected_uncleanly(server, id, self.quorum.clearings.declared_in_sync(id));
+        let is_unclean = is_elected_uncleanly(server, id, self.quorum.eligibility.declared_in_sync(id));
         if is_unclean {
             self.mark("an unclean election");
         }
         let is_suspect = self.replication.losses.is_suspect(id, index_of(server));
-        if is_unclean || self.damage.is_in_log(server, id) || is_suspect && self.quorum.clearings.were_turned_off {
+        if is_unclean || self.damage.is_in_log(server, id) || is_suspect && self.quorum.eligibility.were_turned_off {
             self.replication.losses.suspect(id, index_of(server), Evidence::InItsLog);
             self.replication.losses.expose(id);
         }
         // It leads for want of anybody eligible: a replica that was declared gone and came back counts as one that crashed.
         let replicas = recovering(server, id).filter(|_| is_suspect).into_iter().flat_map(|decided| &decided.replicas);
-        for gone in replicas.filter(|replica| self.quorum.clearings.is_given_up(id, **replica)) {
+        for gone in replicas.filter(|replica| self.quorum.eligibility.is_given_up(id, **replica)) {
             self.replication.losses.suspect(id, gone.0 as u32 - 1, Evidence::InItsLog);
         }
     }

@@ -11,7 +11,7 @@ mod tests;
 use std::time::Duration;
 
 use self::seen::Seen;
-use super::{Checked, eligible::Clearings, ghost};
+use super::{Checked, eligible::Eligibility, ghost};
 use crate::{
     broker::registration::Life,
     ids::{BrokerId, LeaderEpoch, Offset},
@@ -45,7 +45,7 @@ pub(super) struct QuorumGhost {
     /// As they were first committed, from offset 0.
     committed: Runs<ghost::Kept>,
     committed_end: Offset,
-    pub clearings: Clearings,
+    pub eligibility: Eligibility,
     /// What the image came to at the newest offsets.
     images: SortedMap<Offset, u64>,
     members: SortedMap<u32, Seen>,
@@ -287,7 +287,7 @@ impl QuorumGhost {
         if (self.committed_end..to).contains(&batch.header().base_offset) {
             self.committed.push(ghost::Kept::of(batch.header()));
             self.committed_end = batch.header().last_offset() + 1;
-            self.clearings.on_committed(batch);
+            self.eligibility.on_committed(batch);
         }
     }
 

@@ -21,7 +21,7 @@ impl Invariants {
             if decided.leader.is_some() || !in_sync::is_stranded(image, decided) || !is_everybody_there() {
                 continue;
             }
-            if self.replication.must_keep(id) && !self.quorum.clearings.has_left_nobody(image, id) {
+            if self.replication.must_keep(id) && !self.quorum.eligibility.has_left_nobody(image, id) {
                 self.violated(now, "L2", format!("{id:?}: nobody may lead, and nothing was lost: {decided:?}"));
             }
             self.replication.losses.expose(id);
