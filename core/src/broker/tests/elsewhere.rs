@@ -370,3 +370,15 @@ fn a_throttled_replica_asks_for_no_more_than_it_may_fetch() {
     assert_eq!(broker.topics.partitions.take_fetches(Instant::from_millis(paid - 1)), []);
     assert_eq!(broker.topics.partitions.take_fetches(Instant::from_millis(paid + 10)).len(), 1);
 }
+
+/// P2.
+#[test]
+fn a_consumer_that_names_the_session_of_a_follower_does_not_make_it_pass_a_partition_over() {
+    let mut broker = broker(1, &[]);
+    let opened =
+        fetch(&mut broker, 15, |request, _| (request.replica_state.replica_id, request.session_epoch) = (2, 0));
+    let session = opened.answer::<FetchResponse>().session_id;
+    broker.append(PARTITION.topic, 0, &[1]);
+    let named = fetch(&mut broker, 15, |request, _| (request.session_id, request.session_epoch) = (session, 1));
+    assert_eq!((named.answer::<FetchResponse>().error_code, broker.waits.fetch.missed(&broker.topics)), (0, None));
+}

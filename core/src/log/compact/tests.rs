@@ -458,6 +458,19 @@ fn what_is_overdue_is_compacted_however_little_was_written() {
 }
 
 #[test]
+fn what_is_overdue_is_so_after_a_restart_though_its_segment_has_later_records() {
+    let mut broker = Broker::new();
+    broker.put(&[("a", Some("secret"))], None);
+    broker.world.pass(1_001);
+    overwrite(&mut broker);
+    let mut reopened = broker.reopened();
+    reopened.config.set("min.cleanable.dirty.ratio", "1").unwrap();
+    assert_eq!(reopened.compact(), None);
+    reopened.config.compaction_lag_max = Duration::from_secs(1);
+    assert_eq!(reopened.compact(), Some(reopened.log.active.base_offset()));
+}
+
+#[test]
 fn a_segment_of_which_nothing_is_left_does_not_keep_older_records_after_a_restart() {
     let mut broker = Broker::new();
     overwrite(&mut broker);

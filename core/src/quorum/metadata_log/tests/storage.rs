@@ -7,7 +7,7 @@ use crate::{
     error::{ErrorCode, Fatal},
     ids::*,
     log::{
-        Identity, Log, LogDir, Opened, Origin, Recovery, RecoveryStep, layout,
+        DirState, Identity, Log, LogDir, Opened, Origin, Recovery, RecoveryStep, layout,
         tests::{
             disk::Disk,
             world::{World, batch},
@@ -132,6 +132,24 @@ fn a_snapshot_that_is_getting_its_name_gives_way_to_no_other() {
     assert_eq!(refused.collect::<Vec<_>>(), [Event::SnapshotRefused { epoch: 1, offset: 20 }]);
     // It follows nobody, so that it has no use for the first one either.
     assert_eq!(world.disk.names().iter().find(|name| name.contains("0000000001.checkpoint")), None);
+}
+
+#[test]
+fn a_snapshot_is_no_work_for_a_dir_that_is_read_only() {
+    let mut world = World::new(1);
+    let (log, dir) = &mut member(&mut world, 3);
+    serve(&mut world, log, dir);
+    world.disk.capacity = Some(0);
+    dir.enqueue([WriteOp::Put { file: "any".into(), bytes: "more".into() }], None, true);
+    dir.issue(&mut world.turn());
+    let Some(Input::Failed { io, why }) = world.perform() else { panic!("the disk is full") };
+    dir.on_failed(&mut world.turn(), io, why);
+    world.disk.capacity = None;
+    serve(&mut world, log, dir);
+    let piece =
+        SnapshotPiece { snapshot: LogPosition { epoch: 1, offset: 10 }, size: 100, position: 0, bytes: "".into() };
+    log.store_snapshot(&mut world.turn(), dir, piece);
+    assert!(matches!(dir.state(), DirState::ReadOnly(_)) && dir.is_idle());
 }
 
 /// Q5.
