@@ -7,17 +7,12 @@
 mod broker;
 mod client;
 mod coordinator;
-mod driven;
 mod log;
 mod record;
 mod scenario;
 mod wire;
 
-pub use self::{
-    client::recorded,
-    driven::{DrivenBroker, Files},
-    log::packed,
-};
+pub use self::{client::recorded, log::packed};
 
 /// One decoder and the name of its corpus.
 #[derive(Clone, Copy, Debug)]

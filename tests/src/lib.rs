@@ -5,6 +5,7 @@ pub mod asker;
 pub mod client;
 pub mod cpu;
 pub mod descriptors;
+pub mod driven;
 pub mod effort;
 pub mod fuzz;
 pub mod host;

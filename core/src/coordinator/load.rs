@@ -1,4 +1,6 @@
 //! A new coordinator reads what the ones before it wrote, from the log's beginning to its end (`CoordinatorLoaderImpl`).
+//!
+//! Differs from Kafka: a group of which the log has only deleted offsets stays gone; Kafka has it again, empty, for a while.
 
 use std::time::Duration;
 

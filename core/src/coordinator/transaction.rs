@@ -124,7 +124,10 @@ impl TransactionCoordinator {
         found.ok_or(ErrorCode::InvalidProducerIdMapping)
     }
 
-    fn decide(&mut self, id: &TransactionalId, value: Option<Transaction>, request: Option<RequestId>) {
+    fn decide(&mut self, id: &TransactionalId, mut value: Option<Transaction>, request: Option<RequestId>) {
+        if let Some(value) = &mut value {
+            value.previous_producer_id = self.decided().get(id).unwrap_or(value).producer_id;
+        }
         let ends = value.as_ref().is_some_and(|value| value.status.is_prepared()).then(|| Arc::clone(id));
         let record = TransactionRecord { id: Arc::clone(id), value };
         self.decisions.push(Decision::new(vec![record], Due { request, ends }));
@@ -137,9 +140,9 @@ impl TransactionCoordinator {
         }
     }
 
-    fn settle(&mut self, due: Due, result: Result<(), ErrorCode>) {
+    fn settle(&mut self, now: Now, due: Due, result: Result<(), ErrorCode>) {
         if let (Some(id), Ok(())) = (&due.ends, result) {
-            self.begin_marking(id);
+            self.begin_marking(now, id);
         }
         self.told.extend(due.request.map(|request| (request, Told::Stored(result))));
     }
@@ -176,26 +179,26 @@ impl Shard for TransactionCoordinator {
         std::mem::take(&mut self.decisions)
     }
 
-    fn on_appended(&mut self, _: Now, end: Offset, decision: Decision) {
+    fn on_appended(&mut self, now: Now, end: Offset, decision: Decision) {
         if let Some(released) = self.decider.on_appended(end, decision) {
-            self.settle(released.reply, Ok(()));
+            self.settle(now, released.reply, Ok(()));
         }
     }
 
-    fn on_refused(&mut self, _: Now, decision: Decision, error: ErrorCode) {
-        self.settle(decision.reply, Err(error));
+    fn on_refused(&mut self, now: Now, decision: Decision, error: ErrorCode) {
+        self.settle(now, decision.reply, Err(error));
     }
 
-    fn on_committed(&mut self, _: Now, high_watermark: Offset) {
+    fn on_committed(&mut self, now: Now, high_watermark: Offset) {
         let released = self.decider.on_committed(high_watermark);
         if self.is_new {
             // Its own decisions are committed after all that it found.
             self.is_new = released.is_empty() && self.decider.pending() > 0;
             let prepared = self.committed().iter().filter(|(_, found)| found.status.is_prepared());
             let prepared: Vec<TransactionalId> = prepared.map(|(id, _)| Arc::clone(id)).collect();
-            prepared.iter().for_each(|id| self.begin_marking(id));
+            prepared.iter().for_each(|id| self.begin_marking(now, id));
         }
-        released.into_iter().for_each(|released| self.settle(released.reply, Ok(())));
+        released.into_iter().for_each(|released| self.settle(now, released.reply, Ok(())));
     }
 
     fn take_told(&mut self) -> Vec<(RequestId, Told)> {

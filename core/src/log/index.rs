@@ -1,6 +1,8 @@
 //! The two indexes of a segment: offset to position, timestamp to offset (Kafka's `OffsetIndex` and `TimeIndex`).
 //!
 //! Both are sparse, about one entry per `INTERVAL_BYTES` of log, and can be made again from the log.
+//!
+//! Differs from Kafka: after a restart entries lie at other batches than Kafka's would. What is found by them is the same.
 
 use bytes::{BufMut, Bytes, BytesMut};
 

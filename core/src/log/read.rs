@@ -34,6 +34,8 @@ pub struct ColdRange {
     pub at_least_one: bool,
     /// How often the log had been compacted or cut.
     pub rewrites: u32,
+    /// Where it began then. Only the search for the largest timestamp looks below.
+    pub log_start: Offset,
 }
 
 impl ColdRange {
@@ -135,13 +137,16 @@ impl Log {
             bytes_max,
             at_least_one,
             rewrites: self.rewrites,
+            log_start: self.log_start,
         }
     }
 
     /// The log is no longer the one that the range was of, nor is what it knows of aborted transactions: retention or compaction
     /// took the segment, or a cut may have taken a marker behind it.
     pub fn has_let_go_of(&self, range: &ColdRange) -> bool {
-        self.rewrites != range.rewrites || range.from < self.log_start || range.below > self.log_end
+        self.rewrites != range.rewrites
+            || range.from.max(range.log_start) < self.log_start
+            || range.below > self.log_end
     }
 
     /// What was loaded of it may be of another file than the range was of.

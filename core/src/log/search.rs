@@ -1,5 +1,7 @@
 //! ListOffsets by time: the first record at or after a timestamp (Kafka's `UnifiedLog.fetchOffsetByTimestamp`).
 
+use std::cmp::Reverse;
+
 use bytes::Bytes;
 
 use super::{
@@ -22,7 +24,7 @@ impl Log {
         self.search_from(self.log_start_offset(), at_or_after)
     }
 
-    /// Goes on after a load.
+    /// Goes on after a load, of a range that the log has not let go of.
     ///
     /// # Errors
     /// `CorruptMessage` at a damaged batch. Told that there is no such record, a reader would go to the log's end.
@@ -36,7 +38,7 @@ impl Log {
         for batch in cold_batches(range, bytes) {
             let whole = batch.ok().filter(|(_, batch)| batch.crc_is_right());
             let (header, batch) = whole.ok_or(ErrorCode::CorruptMessage)?;
-            if let Some(found) = self.find_in(at_or_after, &header, || Some(batch)) {
+            if let Some(found) = find_in(range.from, at_or_after, &header, || Some(batch)) {
                 return Ok(found);
             }
             next = header.last_offset() + 1;
@@ -45,18 +47,12 @@ impl Log {
         if next == range.from { Err(ErrorCode::CorruptMessage) } else { Ok(self.search_from(next, at_or_after)) }
     }
 
-    /// The first record that has the log's largest timestamp.
+    /// The first record that has the largest timestamp of all segments, even below the log's start, as in Kafka: no index knows the
+    /// largest of what remains of a segment.
     pub fn search_max_timestamp(&self) -> TimestampSearch {
-        let mut best: Option<(Timestamp, Offset)> = None;
-        for segment in self.segments().filter(|segment| !segment.is_empty()) {
-            let (timestamp, offset) = segment.max_timestamp();
-            // What lies below the log's start is no record of it any more, but its batch may reach beyond.
-            if offset >= self.log_start_offset() && best.is_none_or(|best| timestamp > best.0) {
-                best = Some((timestamp, offset));
-            }
-        }
-        match best {
-            Some((timestamp, offset)) => self.search_from(offset, timestamp),
+        let written = self.segments().filter(|segment| !segment.is_empty());
+        match written.min_by_key(|segment| Reverse(segment.max_timestamp().0)) {
+            Some(segment) => self.search_from(segment.base_offset(), segment.max_timestamp().0),
             None => TimestampSearch::NotFound,
         }
     }
@@ -73,27 +69,26 @@ impl Log {
         }
         for batch in self.hot.from(from) {
             let Ok(header) = batch.header() else { continue };
-            if let Some(found) = self.find_in(at_or_after, &header, || batch.to_batch().ok()) {
+            if let Some(found) = find_in(from, at_or_after, &header, || batch.to_batch().ok()) {
                 return found;
             }
         }
         TimestampSearch::NotFound
     }
+}
 
-    fn find_in(
-        &self,
-        at_or_after: Timestamp,
-        header: &BatchHeader,
-        batch: impl FnOnce() -> Option<Batch>,
-    ) -> Option<TimestampSearch> {
-        if header.max_timestamp < at_or_after {
-            return None;
-        }
-        let leader_epoch = header.partition_leader_epoch;
-        let start = self.log_start_offset();
-        let records = batch()?.records(DECOMPRESSED_BYTES_MAX).ok()?;
-        let first =
-            records.map_while(Result::ok).find(|record| record.timestamp >= at_or_after && record.offset >= start)?;
-        Some(TimestampSearch::Found { timestamp: first.timestamp, offset: first.offset, leader_epoch })
+fn find_in(
+    from: Offset,
+    at_or_after: Timestamp,
+    header: &BatchHeader,
+    batch: impl FnOnce() -> Option<Batch>,
+) -> Option<TimestampSearch> {
+    if header.max_timestamp < at_or_after {
+        return None;
     }
+    let leader_epoch = header.partition_leader_epoch;
+    let records = batch()?.records(DECOMPRESSED_BYTES_MAX).ok()?;
+    let first =
+        records.map_while(Result::ok).find(|record| record.timestamp >= at_or_after && record.offset >= from)?;
+    Some(TimestampSearch::Found { timestamp: first.timestamp, offset: first.offset, leader_epoch })
 }

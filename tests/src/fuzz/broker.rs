@@ -6,7 +6,7 @@ use bytes::Bytes;
 use ottla_contract::frames;
 use ottla_core::wire::FrameSplitter;
 
-use super::driven::{DrivenBroker, Files};
+use crate::driven::{DrivenBroker, Files};
 
 /// A broker with a topic of two partitions, some records in the first, and a connection that did all this.
 static SERVING: LazyLock<DrivenBroker> = LazyLock::new(|| {

@@ -22,7 +22,7 @@ use ottla_core::{
     time::{Instant, Now, Timestamp},
 };
 
-use super::driven::{DrivenBroker, Files};
+use crate::driven::{DrivenBroker, Files};
 
 /// Inputs until everything must have been answered: enough for every call to be tried to its end.
 const INPUTS_MAX: u32 = 20_000;

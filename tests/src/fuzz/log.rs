@@ -21,7 +21,7 @@ use ottla_core::{
     record::crc::crc32c,
 };
 
-use super::driven::{DrivenBroker, Files};
+use crate::driven::{DrivenBroker, Files};
 
 /// Longer than any corpus runs.
 const EXPIRATION: Duration = Duration::from_secs(86_400);

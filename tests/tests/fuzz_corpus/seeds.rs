@@ -22,7 +22,8 @@ use ottla_core::{
     world::{fault::FAULTS, scenario::Scenario, swarm::Swarm},
 };
 use ottla_tests::{
-    fuzz::{DrivenBroker, Files, packed, recorded},
+    driven::{DrivenBroker, Files},
+    fuzz::{packed, recorded},
     link, metadata_records,
     sim::stories,
 };

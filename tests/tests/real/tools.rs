@@ -25,11 +25,16 @@ pub fn kcat() -> Command {
     needed(tools::kcat())
 }
 
-/// One of Apache Kafka's programs by the class it begins in, or one of ours in Java by its source.
+/// One of Apache Kafka's programs by the class it begins in.
 pub fn kafka(program: &str) -> Command {
     static CLASSES: LazyLock<String> =
         LazyLock::new(|| format!("-XX:SharedArchiveFile={}", archive_classes().display()));
     needed(tools::kafka(&[tools::FOR_SHORT, &[&CLASSES, "-Xlog:disable"]].concat(), program))
+}
+
+/// One of ours that uses Apache Kafka's classes, by its source in `with_kafka`.
+pub fn java(source: &str) -> Command {
+    kafka(&format!("{}/tests/real/with_kafka/{source}", env!("CARGO_MANIFEST_DIR")))
 }
 
 /// The tests start dozens of JVMs, and half of each one's time would go into loading the same client. A JVM does without the

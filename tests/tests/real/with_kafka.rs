@@ -2,6 +2,7 @@
 
 mod answers;
 mod apache;
+mod assignor;
 mod clocked;
 mod cluster;
 mod console;
@@ -16,4 +17,5 @@ mod producer;
 mod quorum_state;
 mod tool;
 mod tools;
+mod transaction_coordinator;
 mod transactions;

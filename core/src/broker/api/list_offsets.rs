@@ -20,7 +20,6 @@
 //! Differs from Kafka
 //! - Brokers do not come here: a replica id is refused with TOPIC_AUTHORIZATION_FAILED, as by a Kafka whose client
 //!   lacks ClusterAction. The debugging replica (-2) sees the log's end, as there.
-//! - A record below the log's start is not told: Kafka tells the one with the largest time even then.
 //! - A partition that is named twice is refused at each of its places; Kafka refuses it once.
 //! - A search for a time goes on in the next segment where its records are deleted or compacted away; Kafka finds nothing then.
 

@@ -95,7 +95,7 @@ impl OffsetSearch {
             return Ok(TimestampSearch::NotFound);
         };
         let log = topics.readable_by_id(first.id)?.log();
-        if log.is_stale(&range) {
+        if log.is_stale(&range) || log.has_let_go_of(&range) {
             return topics.search(first.id, first.timestamp, first.is_committed);
         }
         topics.visible(first.id, log.search_timestamp_in(at_or_after, &range, bytes)?, first.is_committed)
@@ -107,7 +107,7 @@ impl OffsetSearch {
             return Ok(TimestampSearch::NotFound);
         };
         let log = topics.readable_by_id(first.id)?.log();
-        match log.log_start_offset() > range.from {
+        match log.has_let_go_of(&range) {
             true => topics.search(first.id, first.timestamp, first.is_committed),
             false => Err(ErrorCode::KafkaStorageError),
         }

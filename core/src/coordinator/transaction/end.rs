@@ -1,9 +1,12 @@
 //! How transactions end: as their producers say, or not at all (`endTransaction`, `endTransactionWithTV1`).
 
-use std::sync::Arc;
-
 use super::{Status, Transaction, TransactionCoordinator, TransactionalId, init::EPOCH_MAX};
-use crate::{error::ErrorCode, ids::*, sorted::SortedSet, time::Now};
+use crate::{
+    error::ErrorCode,
+    ids::*,
+    sorted::SortedSet,
+    time::{Now, Timestamp},
+};
 
 /// What a producer says to end its transaction.
 #[derive(Clone, Copy, Debug)]
@@ -51,7 +54,7 @@ impl TransactionCoordinator {
         if verdict == Verdict::Skips {
             prepared.started = now.wall;
         }
-        let completed = prepared.clone().completed(now);
+        let completed = prepared.clone().completed(now.wall);
         let given = (completed.producer_id, completed.epoch);
         // Without partitions nobody has to be told.
         self.decide(id, Some(if verdict == Verdict::Skips { completed } else { prepared }), Some(ending.request));
@@ -70,11 +73,11 @@ impl TransactionCoordinator {
         self.decide(id, Some(prepared), None);
     }
 
-    /// All partitions know how the transaction ended.
-    pub(super) fn complete(&mut self, now: Now, id: &TransactionalId) {
+    /// All partitions know how the transaction ended. Its record has the time `since` which they were being told, as in Kafka.
+    pub(super) fn complete(&mut self, id: &TransactionalId, since: Timestamp) {
         if let Some(prepared) = self.decided().get(id).filter(|found| found.status.is_prepared()) {
-            let completed = prepared.clone().completed(now);
-            self.decide(&Arc::clone(id), Some(completed), None);
+            let completed = prepared.clone().completed(since);
+            self.decide(id, Some(completed), None);
         }
     }
 }
@@ -85,11 +88,7 @@ impl Transaction {
     fn judge(&self, ending: &Ending) -> Result<Verdict, ErrorCode> {
         let Ending { producer_id, epoch, is_committed, .. } = *ending;
         // The producer hears of the end before its partitions do, and may abort its next transaction at once.
-        let is_next = match self.next_producer_id {
-            -1 => (producer_id, epoch) == (self.producer_id, self.epoch),
-            next => (producer_id, epoch) == (next, 0),
-        };
-        if self.status.is_prepared() && is_next {
+        if self.status.is_prepared() {
             return Err(ErrorCode::ConcurrentTransactions);
         }
         let has_next_id = self.previous_producer_id == producer_id && epoch == EPOCH_MAX && self.epoch == 0;
@@ -106,12 +105,7 @@ impl Transaction {
                 false => Ok(Verdict::Skips),
             },
             Status::CompleteCommit | Status::CompleteAbort if is_behind && is_same => Ok(Verdict::Repeats),
-            Status::PrepareCommit | Status::PrepareAbort if is_behind && is_same => {
-                Err(ErrorCode::ConcurrentTransactions)
-            }
-            Status::PrepareCommit | Status::PrepareAbort | Status::CompleteCommit if is_behind => {
-                Err(ErrorCode::InvalidTxnState)
-            }
+            Status::CompleteCommit if is_behind => Err(ErrorCode::InvalidTxnState),
             // Also of a commit that came too late: the time was over (KAFKA-20785).
             _ => Err(ErrorCode::ProducerFenced),
         }
@@ -125,7 +119,7 @@ impl Transaction {
             _ if self.epoch != ending.epoch => Err(ErrorCode::ProducerFenced),
             Status::Ongoing => Ok(Verdict::Ends),
             Status::CompleteCommit | Status::CompleteAbort if is_same => Ok(Verdict::Repeats),
-            Status::PrepareCommit | Status::PrepareAbort if is_same => Err(ErrorCode::ConcurrentTransactions),
+            Status::PrepareCommit | Status::PrepareAbort => Err(ErrorCode::ConcurrentTransactions),
             _ => Err(ErrorCode::InvalidTxnState),
         }
     }
@@ -139,17 +133,15 @@ impl Transaction {
         Self { status, epoch, last_epoch, updated: now.wall, client_version: if is_bumped { 2 } else { 0 }, ..self }
     }
 
-    fn completed(self, now: Now) -> Self {
+    fn completed(self, updated: Timestamp) -> Self {
         let status = match self.status {
             Status::PrepareCommit => Status::CompleteCommit,
             _ => Status::CompleteAbort,
         };
-        let next = match self.next_producer_id {
-            -1 => (self.producer_id, self.epoch, self.previous_producer_id),
-            next => (next, 0, self.producer_id),
+        let (producer_id, epoch) = match self.next_producer_id {
+            -1 => (self.producer_id, self.epoch),
+            next => (next, 0),
         };
-        let (producer_id, epoch, previous_producer_id) = next;
-        let (partitions, next_producer_id, updated) = (SortedSet::new(), -1, now.wall);
-        Self { producer_id, epoch, previous_producer_id, next_producer_id, status, partitions, updated, ..self }
+        Self { producer_id, epoch, next_producer_id: -1, status, partitions: SortedSet::new(), updated, ..self }
     }
 }

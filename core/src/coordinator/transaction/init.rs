@@ -41,16 +41,16 @@ impl TransactionCoordinator {
             None if self.decided().len() >= IDS_MAX => return Err(ErrorCode::PolicyViolation),
             None => Transaction::new(next_producer_id()?),
         };
+        // Before anybody is fenced: the producer may have been given another id, which is known here once the markers are there.
+        if known.status.is_prepared() {
+            return Err(ErrorCode::ConcurrentTransactions);
+        }
         if !expected.is_none_or(|expected| known.may_be(expected)) {
             return Err(ErrorCode::ProducerFenced);
         }
-        match known.status {
-            Status::PrepareCommit | Status::PrepareAbort => return Err(ErrorCode::ConcurrentTransactions),
-            Status::Ongoing => {
-                self.fence(now, id, &known);
-                return Err(ErrorCode::ConcurrentTransactions);
-            }
-            Status::Empty | Status::CompleteCommit | Status::CompleteAbort => {}
+        if known.status == Status::Ongoing {
+            self.fence(now, id, &known);
+            return Err(ErrorCode::ConcurrentTransactions);
         }
         let expected_epoch = expected.map(|(_, epoch)| epoch);
         let next = match known.epoch >= EPOCH_MAX && expected_epoch.is_none_or(|epoch| epoch == known.epoch) {
@@ -96,7 +96,7 @@ impl Transaction {
 
     fn with_producer_id(self, producer_id: ProducerId, is_expected: bool) -> Self {
         let last_epoch = if is_expected { self.epoch } else { -1 };
-        Self { producer_id, previous_producer_id: self.producer_id, epoch: 0, last_epoch, ..self }
+        Self { producer_id, epoch: 0, last_epoch, ..self }
     }
 
     /// # Errors

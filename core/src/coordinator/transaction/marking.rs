@@ -8,7 +8,7 @@ use crate::{
     ids::*,
     record::internal::TransactionMarker,
     sorted::{SortedMap, SortedSet},
-    time::{Instant, Now},
+    time::{Instant, Now, Timestamp},
 };
 
 /// Before a partition is told again that could not be, or a leader is looked for where there is none.
@@ -21,6 +21,7 @@ pub(super) struct Unmarked {
     is_bumped: bool,
     /// Each with whether a broker is being told.
     partitions: SortedMap<NamedPartition, bool>,
+    since: Timestamp,
     rests_until: Instant,
 }
 
@@ -50,7 +51,7 @@ pub enum Whereabouts {
 
 impl TransactionCoordinator {
     /// A prepared transaction is committed: from here on nothing but its markers comes of it.
-    pub(super) fn begin_marking(&mut self, id: &TransactionalId) {
+    pub(super) fn begin_marking(&mut self, now: Now, id: &TransactionalId) {
         let found = self.committed().get(id).filter(|found| found.status.is_prepared());
         // One that is decided to be over has all its markers: another would end the producer's next transaction.
         let Some(found) = found.filter(|found| self.decided().get(id) == Some(found)) else { return };
@@ -65,8 +66,8 @@ impl TransactionCoordinator {
         }
         let partitions = found.partitions.iter().map(|partition| (partition.clone(), false)).collect();
         let is_bumped = found.client_version >= 2;
-        self.unmarked
-            .insert(Arc::clone(id), Unmarked { marker, is_bumped, partitions, rests_until: Instant::default() });
+        let unmarked = Unmarked { marker, is_bumped, partitions, since: now.wall, rests_until: Instant::default() };
+        self.unmarked.insert(Arc::clone(id), unmarked);
     }
 
     /// Whom to tell now, one `Marking` for each transaction and broker. Each ends in `on_marked`.
@@ -99,7 +100,7 @@ impl TransactionCoordinator {
                 complete.push(Arc::clone(id));
             }
         }
-        complete.iter().for_each(|id| self.finish_marking(now, id));
+        complete.iter().for_each(|id| self.finish_marking(id));
         markings
     }
 
@@ -120,13 +121,14 @@ impl TransactionCoordinator {
             }
         }
         if unmarked.partitions.is_empty() {
-            self.finish_marking(now, &Arc::clone(&marking.id));
+            self.finish_marking(&marking.id);
         }
     }
 
-    fn finish_marking(&mut self, now: Now, id: &TransactionalId) {
-        self.unmarked.remove(id);
-        self.complete(now, id);
+    fn finish_marking(&mut self, id: &TransactionalId) {
+        if let Some(marked) = self.unmarked.remove(id) {
+            self.complete(id, marked.since);
+        }
     }
 
     /// When somebody may be told who could not be.

@@ -59,7 +59,7 @@ impl Status {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Transaction {
     pub producer_id: ProducerId,
-    /// The one before it, whose epochs were used up; -1: none.
+    /// That of the record before. Where it is another its epochs were used up, and its producer may not have heard of this one.
     pub previous_producer_id: ProducerId,
     /// The one that the producer goes on with once this transaction is over; -1: the same.
     pub next_producer_id: ProducerId,

@@ -134,7 +134,7 @@ fn a_transaction_begins_with_a_partition_and_is_over_when_all_of_them_know() {
     assert_eq!(bench.status(), Status::PrepareCommit);
     assert_eq!(bench.add(me, "a"), Err(ErrorCode::ConcurrentTransactions));
     assert_eq!(bench.end(me, true, false), Err(ErrorCode::ConcurrentTransactions));
-    assert_eq!(bench.end(me, false, false), Err(ErrorCode::InvalidTxnState));
+    assert_eq!(bench.end(me, false, false), Err(ErrorCode::ConcurrentTransactions));
     assert_eq!(bench.mark(), [(0, true), (0, true)]);
     assert_eq!(bench.status(), Status::CompleteCommit);
     // Whoever did not hear it asks again.
@@ -236,6 +236,19 @@ fn who_is_fenced_in_the_last_epoch_goes_on_with_another_id() {
     assert_eq!(bench.end((7, last), false, true), Err(ErrorCode::ProducerFenced));
     assert_eq!(bench.init(Some((7, last))), Err(ErrorCode::ProducerFenced));
     assert_eq!(bench.init(None), Ok((501, 0)));
+}
+
+#[test]
+fn who_was_given_another_id_is_not_fenced_before_the_markers_nor_aborted_by_its_old_one_after() {
+    let old = (7, init::EPOCH_MAX);
+    let known = Transaction { epoch: old.1, ..of_producer(old.0) };
+    let mut bench = Bench::open(vec![TransactionRecord { id: "pay".into(), value: Some(known) }], 5);
+    bench.add(old, "a").unwrap();
+    let new = bench.end(old, true, true).unwrap();
+    assert_eq!(bench.init(Some(new)), Err(ErrorCode::ConcurrentTransactions));
+    bench.mark();
+    bench.add(new, "a").unwrap();
+    assert_eq!((bench.init(Some(old)), bench.status()), (Err(ErrorCode::ProducerFenced), Status::Ongoing));
 }
 
 fn of_producer(producer_id: ProducerId) -> Transaction {

@@ -258,6 +258,7 @@ fn a_failed_load_is_no_failure_of_the_dir_unless_storage_is_gone() {
         bytes_max,
         at_least_one,
         rewrites: 0,
+        log_start: 0,
     };
     for (why, state) in [
         (StorageErrorKind::Missing, DirState::Online),

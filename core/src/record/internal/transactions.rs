@@ -20,7 +20,7 @@ const VERSION: i16 = 1;
 structures! {
     TransactionLogValue {
         producer_id: ProducerId = "producerId" or -1,
-        /// The one before it, whose epochs were used up.
+        /// That of the record before.
         previous_producer_id: ProducerId = "previousProducerId" tag 0 or -1,
         /// The one that comes with the end of this transaction.
         next_producer_id: ProducerId = "nextProducerId" tag 1 or -1,

@@ -2,7 +2,7 @@
 
 use bytes::Bytes;
 use ottla_core::config::BrokerConfig;
-use ottla_tests::fuzz::{DrivenBroker, Files};
+use ottla_tests::driven::{DrivenBroker, Files};
 
 use super::answers::{Ask, decoded, framed};
 

@@ -1,6 +1,6 @@
 //! Our consumers with Apache Kafka's brokers, and who reads what by our word and by Apache Kafka's.
 
-use std::{fmt::Write, path::Path, sync::Arc};
+use std::{fmt::Write, sync::Arc};
 
 use ottla_core::{
     client::consumer::assignor::{
@@ -14,7 +14,7 @@ use ottla_core::{
 use ottla_tests::{moving::records_are_moved_once, sharing::three_share_a_topic};
 
 use super::apache::apache;
-use crate::tools::{kafka, run};
+use crate::tools::{java, run};
 
 #[test]
 fn our_consumers_share_a_topic_of_apache_kafka() {
@@ -84,17 +84,13 @@ fn generations(assignor: Assignor, seed: u64) -> Vec<Generation> {
     generations
 }
 
-fn hex(bytes: &[u8]) -> String {
-    bytes.iter().fold(String::new(), |hex, byte| hex + &format!("{byte:02x}"))
-}
-
 /// As the Java program reads it.
 fn lines(of: &Generation) -> String {
     let mut lines = format!("group {}", Assignors(vec![of.assignor]).print());
     of.topics.iter().for_each(|(topic, count)| write!(lines, " {topic}={count}").unwrap());
     for member in &of.members {
         let instance = member.instance.as_deref().unwrap_or("-");
-        write!(lines, "\nmember {} {instance} {}", member.id, hex(&member.write())).unwrap();
+        write!(lines, "\nmember {} {instance} {}", member.id, hex::encode(member.write())).unwrap();
     }
     lines + "\nassign\n"
 }
@@ -103,8 +99,7 @@ fn lines(of: &Generation) -> String {
 fn members_are_given_what_the_java_client_gives_them() {
     let seeds = Assignor::ALL.into_iter().flat_map(|assignor| (0..60).map(move |seed| (assignor, seed)));
     let all: Vec<Generation> = seeds.flat_map(|(assignor, seed)| generations(assignor, seed)).collect();
-    let program = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/real/with_kafka/consumer/Assign.java");
-    let said = run(&mut kafka(program.to_str().unwrap()), all.iter().map(lines).collect::<String>().as_bytes());
+    let said = run(&mut java("consumer/Assign.java"), all.iter().map(lines).collect::<String>().as_bytes());
     let said = String::from_utf8(said.expect_success()).unwrap();
     let mut said = said.lines();
     let (mut moved, mut wrong) = (0, Vec::new());
@@ -113,10 +108,8 @@ fn members_are_given_what_the_java_client_gives_them() {
         members.sort_by_key(|(member, _)| &member.id);
         for (member, ours) in members {
             let words: Vec<&str> = said.next().unwrap().split(' ').collect();
-            assert_eq!(words[..2], [&member.id, &hex(&member.write())]);
-            let bytes = words[2].as_bytes().chunks(2).map(|pair| std::str::from_utf8(pair).unwrap());
-            let bytes: Vec<u8> = bytes.map(|pair| u8::from_str_radix(pair, 16).unwrap()).collect();
-            let mut theirs = read_assignment(&bytes).unwrap();
+            assert_eq!(words[..2], [&member.id, &hex::encode(member.write())]);
+            let mut theirs = read_assignment(&hex::decode(words[2]).unwrap()).unwrap();
             let mut ours = ours.clone();
             (ours.sort(), theirs.sort());
             moved += usize::from(ours != member.owned);

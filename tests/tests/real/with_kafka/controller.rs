@@ -11,7 +11,7 @@ mod history;
 mod meant;
 mod operator;
 
-use std::{collections::BTreeMap, path::Path};
+use std::collections::BTreeMap;
 
 use ottla_core::{
     controller::{ELIGIBLE_LEADER_REPLICAS, Image},
@@ -25,7 +25,7 @@ use self::{
     history::{History, Step},
     meant::Meant,
 };
-use crate::tools::{kafka, run};
+use crate::tools::{java, run};
 
 /// Beyond the first hundred: one with a difference that is rare, and one that failed.
 const RARE: [u64; 2] = [485, 622];
@@ -112,8 +112,7 @@ fn our_controller_decides_as_that_of_apache_kafka() {
     let seeds = || (0..count).chain(RARE);
     // Each is drawn twice: thousands are too large to keep.
     let script: String = seeds().map(|seed| drawn(seed).script).collect();
-    let program = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/real/with_kafka/controller/Decide.java");
-    let said = run(&mut kafka(program.to_str().unwrap()), script.as_bytes()).expect_success();
+    let said = run(&mut java("controller/Decide.java"), script.as_bytes()).expect_success();
     let mut said = std::str::from_utf8(&said).unwrap().lines();
     let (mut steps, mut met) = (0, BTreeMap::new());
     for seed in seeds() {

@@ -6,6 +6,8 @@ mod member;
 mod seen;
 mod side;
 
+use std::collections::BTreeSet;
+
 use ottla_core::rng::Rng;
 use ottla_tests::effort::Effort;
 
@@ -72,11 +74,20 @@ fn drawn(side: &mut dyn Side, seed: u64) -> Vec<String> {
     std::mem::take(&mut history.lines)
 }
 
+/// What the group became while it had members.
+fn changes_of_kind(lines: &[String]) -> Vec<String> {
+    let groups = lines.iter().filter_map(|line| line.split_once(" group: ")?.1.split_once(' '));
+    let kinds = groups.map(|(kind, rest)| (kind != "none," && !rest.starts_with("Empty")).then_some(kind));
+    let changes = kinds.clone().zip(kinds.skip(1)).filter_map(|(before, after)| before.zip(after));
+    changes.filter(|(before, after)| before != after).map(|(_, after)| after.to_owned()).collect()
+}
+
 #[test]
 fn our_group_coordinator_answers_as_that_of_apache_kafka() {
     let count = if Effort::asked() == Effort::Full { 3_000 } else { 90 };
     let (mut kafka, mut ours) = (Kafka::start(), Clocked::start(&[]));
     let (mut unseen, mut lines, mut differences) = (STATES.to_vec(), 0, Vec::new());
+    let mut changes = BTreeSet::new();
     for seed in (0..count).chain(RARE) {
         let (theirs, ours) = (drawn(&mut kafka, seed), drawn(&mut ours, seed));
         if let Some(at) = theirs.iter().zip(&ours).position(|(theirs, ours)| theirs != ours) {
@@ -84,9 +95,11 @@ fn our_group_coordinator_answers_as_that_of_apache_kafka() {
             differences.push(seed);
         }
         unseen.retain(|state| !theirs.iter().any(|line| line.contains(state)));
+        changes.extend(changes_of_kind(&theirs));
         lines += theirs.len();
     }
     println!("{lines} lines were compared");
     assert!(differences.is_empty(), "Kafka (-) and we (+) differ in the seeds {differences:?}");
     assert!(unseen.is_empty(), "no group was {unseen:?}");
+    assert_eq!(Vec::from_iter(changes), ["classic", "consumer"]);
 }

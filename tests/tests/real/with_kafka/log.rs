@@ -9,13 +9,11 @@
 mod history;
 mod looks;
 
-use std::path::Path;
-
 use ottla_core::rng::Rng;
 use ottla_tests::effort::Effort;
 
 use self::history::History;
-use crate::tools::{kafka, run};
+use crate::tools::{java, run};
 
 /// Beyond the first ones: those that failed.
 const RARE: [u64; 2] = [151, 169];
@@ -67,9 +65,8 @@ fn our_log_keeps_what_that_of_apache_kafka_does() {
     let seeds = || (0..count).chain(RARE);
     let histories: Vec<_> = seeds().map(drawn).map(|history| (history.script, history.looks)).collect();
     let script: String = histories.iter().map(|(script, _)| &**script).collect();
-    let program = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/real/with_kafka/log/Keep.java");
     let dir = tempfile::tempdir().expect("a directory");
-    let said = run(kafka(program.to_str().unwrap()).arg(dir.path()), script.as_bytes()).expect_success();
+    let said = run(java("log/Keep.java").arg(dir.path()), script.as_bytes()).expect_success();
     let (mut said, mut differences) = (std::str::from_utf8(&said).unwrap().lines(), Vec::new());
     for (seed, (_, looks)) in seeds().zip(&histories) {
         let theirs: Vec<_> = looks.iter().map(|_| said.next().expect("a line for each look")).collect();
@@ -80,4 +77,9 @@ fn our_log_keeps_what_that_of_apache_kafka_does() {
         }
     }
     assert!(differences.is_empty(), "Kafka (-) and we (+) differ in the seeds {differences:?}");
+    let records = histories.iter().flat_map(|(_, looks)| looks).filter(|look| look.what == "records");
+    let kept: Vec<Vec<_>> = records.map(|look| look.seen.split_whitespace().collect()).collect();
+    assert!(kept.iter().any(|words| words[0] != "0"), "no start has moved");
+    let has_gaps = |words: &Vec<&str>| words[0] == "0" && words[1] != words[2..].len().to_string();
+    assert!(kept.iter().any(has_gaps), "nothing was compacted");
 }

@@ -3,7 +3,7 @@
 //!
 //! Theirs is asked through its accumulator (`producer/Accumulate.java`), ours over TCP with a broker of ours behind it.
 
-use std::{collections::BTreeMap, fmt::Write, path::Path};
+use std::{collections::BTreeMap, fmt::Write};
 
 use ottla_core::{
     client::{
@@ -23,7 +23,7 @@ use ottla_tests::{
     host::{Host, Options},
 };
 
-use crate::tools::{kafka, run};
+use crate::tools::{java, run};
 
 const NOON: i64 = 1_700_000_000_000;
 const RECORDS_BYTES_MAX: usize = 1 << 24;
@@ -80,7 +80,7 @@ fn lines(case: &Case) -> String {
     let Case { topic, partitions, batch_size, codec, records } = case;
     let word = |bytes: Option<&[u8]>| match bytes {
         None => "-".to_owned(),
-        Some(bytes) => bytes.iter().fold("=".to_owned(), |word, byte| word + &format!("{byte:02x}")),
+        Some(bytes) => format!("={}", hex::encode(bytes)),
     };
     let mut lines = format!("topic {topic} {partitions} {batch_size} {}\n", codec.name());
     for record in records {
@@ -97,8 +97,7 @@ fn lines(case: &Case) -> String {
 
 /// What Apache Kafka's producer makes of each case, and the pairs that it tells: its defaults, and exceptions by their number.
 fn theirs(cases: &[Case]) -> (Vec<Made>, BTreeMap<String, String>) {
-    let program = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/real/with_kafka/producer/Accumulate.java");
-    let said = run(&mut kafka(program.to_str().unwrap()), cases.iter().map(lines).collect::<String>().as_bytes());
+    let said = run(&mut java("producer/Accumulate.java"), cases.iter().map(lines).collect::<String>().as_bytes());
     let said = String::from_utf8(said.expect_success()).unwrap();
     let (mut all, mut told, mut switched) = (Vec::new(), BTreeMap::new(), 0);
     for line in said.lines() {

@@ -4,14 +4,13 @@
 use std::{
     io::{Read, Write},
     net::SocketAddr,
-    path::Path,
     process::{Child, Stdio},
     sync::Mutex,
     thread::sleep,
     time::Duration,
 };
 
-use crate::tools::kafka;
+use crate::tools::java;
 
 /// What brokers have to hear of what the tool before has done. A controller answers before they do, in Apache Kafka too.
 const PAUSE: Duration = Duration::from_secs(1);
@@ -106,8 +105,7 @@ struct Resident(Child);
 
 impl Resident {
     fn start() -> Self {
-        let program = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/real/with_kafka/tool/Resident.java");
-        let mut command = kafka(program.to_str().unwrap());
+        let mut command = java("tool/Resident.java");
         Self(command.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().expect("it starts"))
     }
 

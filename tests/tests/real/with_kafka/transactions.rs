@@ -3,19 +3,18 @@
 //! `Transact.java` commits and aborts, reads what is committed and what is not, moves records from one topic to another once
 //! each with their offsets, meets a zombie, and ends a transaction that hangs.
 
-use std::{net::SocketAddr, path::Path};
+use std::net::SocketAddr;
 
 use ottla_tests::program::Program;
 
 use super::{apache::apache_cluster, dump::Dump, tool::Tool};
 use crate::{
     HOST,
-    tools::{kafka, run},
+    tools::{java, run},
 };
 
 fn transact(address: SocketAddr, arguments: &[&str]) -> String {
-    let program = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/real/with_kafka/transactions/Transact.java");
-    let mut command = kafka(program.to_str().unwrap());
+    let mut command = java("transactions/Transact.java");
     command.arg(address.to_string()).args(arguments);
     String::from_utf8(run(&mut command, b"").expect_success()).expect("text")
 }

@@ -259,6 +259,20 @@ fn a_search_goes_on_behind_what_is_deleted_meanwhile() {
 }
 
 #[test]
+fn of_what_is_deleted_in_a_segment_only_the_largest_time_is_found() {
+    let mut broker = filled(TestBroker::cold());
+    let id = TopicPartition { topic: broker.topics.catalog.topic_named("one").unwrap().id, partition: 0 };
+    let under_way = ask(&mut broker, 11, &request(&[("one", 0, 15)]));
+    broker.turn(|topics, turn| {
+        topics.partitions.get_mut(id).unwrap().delete_records(turn, &mut topics.dir, 5).unwrap();
+    });
+    broker.commit();
+    assert_eq!(after_loads(&mut broker, under_way), [(0, 45, 5, 0)]);
+    let largest = ask(&mut broker, 11, &request(&[("one", 0, -3)]));
+    assert_eq!(after_loads(&mut broker, largest), [(0, 50, 2, 0)]);
+}
+
+#[test]
 fn a_search_of_what_is_gone_is_refused() {
     let mut broker = filled(TestBroker::cold());
     let asked = request(&[("one", 0, 15)]);

@@ -2,6 +2,8 @@
 //!
 //! What members had they keep; what nobody has goes to whoever has least; then partitions move from who has more to who has
 //! at least two less, until none does. Every move brings the numbers closer together, so it ends.
+//!
+//! Differs from Kafka: members get other partitions than there, in shares that are as even.
 
 use std::sync::Arc;
 

@@ -107,8 +107,7 @@ fn records_are_deleted() {
             fill(both, &topic);
             for offset in [0, 2, 1, 2, -2, 7, i64::MAX, i64::MIN, 5, -1, -1, 6, 7] {
                 both.ask(&format!("before {offset}"), version, |_| deleting(&topic, 0, offset));
-                // The largest time may be that of a deleted record in Kafka.
-                for timestamp in [-1, -2, -4, 1_000, 1_041] {
+                for timestamp in [-1, -2, -3, -4, 1_000, 1_041] {
                     both.ask(&format!("at {timestamp}, without those before {offset}"), 9, |_| {
                         listing(9, &topic, 0, -1, timestamp)
                     });

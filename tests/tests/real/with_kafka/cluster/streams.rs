@@ -3,7 +3,6 @@
 
 use std::{
     io::{BufRead, BufReader, Read},
-    path::Path,
     process::{Command, Stdio},
     thread::sleep,
     time::{Duration, Instant},
@@ -13,7 +12,7 @@ use ottla_core::rng::Rng;
 use ottla_tests::program::Program;
 
 use super::kills::{kill_and_start, wait_until_whole};
-use crate::{HOST, is_full, tools::kafka};
+use crate::{HOST, is_full, tools::java};
 
 const BROKERS: u64 = 3;
 
@@ -33,8 +32,7 @@ fn words_are_counted_exactly_once_through_every_kill() {
     let mut host = Program::spawn_commanded(command.arg("--data").arg(dir.path()).stdin(Stdio::piped()));
     let addresses = host.addresses().to_vec();
 
-    let program = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/real/with_kafka/cluster/streams/Count.java");
-    let mut command = kafka(program.to_str().unwrap());
+    let mut command = java("cluster/streams/Count.java");
     command.arg(addresses.iter().map(ToString::to_string).collect::<Vec<_>>().join(",")).arg(state.path());
     let mut counting = command.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().expect("it starts");
     let mut said = BufReader::new(counting.stdout.take().expect("its output is piped"));

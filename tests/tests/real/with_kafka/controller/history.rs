@@ -71,9 +71,7 @@ impl History {
 
     fn commit(&mut self, decision: Decision<()>) {
         for record in &decision.records {
-            self.script += "record ";
-            record.encode().iter().for_each(|byte| write!(self.script, "{byte:02x}").unwrap());
-            self.script += "\n";
+            writeln!(self.script, "record {}", hex::encode(record.encode())).unwrap();
             self.moment.next_offset += 1;
         }
         self.controller.on_appended(self.moment.next_offset, decision);

@@ -3,7 +3,6 @@
 use std::{
     collections::BTreeMap,
     io::{Read, Write},
-    path::Path,
     process::{Child, Stdio},
 };
 
@@ -15,7 +14,7 @@ use kafka_wire_core::Uuid;
 use ottla_contract::frames;
 
 use crate::{
-    tools::kafka,
+    tools::java,
     with_kafka::{
         answers::{text, with},
         clocked::Clocked,
@@ -45,8 +44,7 @@ pub struct Kafka {
 
 impl Kafka {
     pub fn start() -> Self {
-        let source = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/real/with_kafka/coordinator/Coordinate.java");
-        let program = kafka(source.to_str().unwrap()).stdin(Stdio::piped()).stdout(Stdio::piped()).spawn();
+        let program = java("coordinator/Coordinate.java").stdin(Stdio::piped()).stdout(Stdio::piped()).spawn();
         Self { program: program.expect("Java starts"), answers: Vec::new(), topics: BTreeMap::new() }
     }
 

@@ -7,7 +7,7 @@ use kafka_wire::{
 use ottla_contract::frames;
 use ottla_core::rng::Rng;
 
-use super::looks::{Look, digits};
+use super::looks::Look;
 use crate::with_kafka::{
     answers::{batch_at, producing, text, with},
     clocked::Clocked,
@@ -71,7 +71,7 @@ impl History {
     fn pass_on(&mut self, what: &str) {
         for batch in self.fetch(self.end, false).0 {
             self.done += &format!("  offset {}, {} bytes: {what}\n", self.end, batch.size());
-            self.script += &format!("append {}\n", digits(&batch.to_bytes()));
+            self.script += &format!("append {}\n", hex::encode(batch.to_bytes()));
             self.end = batch.header().last_offset() + 1;
         }
     }

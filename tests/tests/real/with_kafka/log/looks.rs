@@ -22,10 +22,6 @@ pub struct Look {
     pub seen: String,
 }
 
-pub fn digits(bytes: &[u8]) -> String {
-    bytes.iter().map(|byte| format!("{byte:02x}")).collect()
-}
-
 impl History {
     fn note(&mut self, what: &str, seen: String) {
         self.script += &format!("{what}\n");
@@ -90,10 +86,7 @@ impl History {
     }
 
     pub fn find(&mut self, is_compacted: bool) {
-        // Differs (ListOffsets): the record with the largest time may be gone.
-        let is_whole = !is_compacted && self.start() == 0;
-        let time =
-            if is_whole && self.rng.one_in(4) { LARGEST } else { self.now() + 3_000 - 500 * self.rng.below(40) as i64 };
+        let time = if self.rng.one_in(4) { LARGEST } else { self.now() + 3_000 - 500 * self.rng.below(40) as i64 };
         let (offset, found) = self.list(time);
         // Differs (`compact.rs`): of a marker Kafka may have only the batch.
         if is_compacted && offset >= 0 && self.fetch(offset, false).0[0].header().is_control() {
@@ -106,8 +99,7 @@ impl History {
         let files = self.ours.broker.files();
         let segments = files.iter().filter_map(|(name, log)| {
             let base: i64 = name.strip_prefix(&format!("{TOPIC}-0/"))?.strip_suffix(".log")?.parse().ok()?;
-            let index =
-                |kind: &&str| files.get(&*name.replace(".log", kind)).map(|bytes| digits(bytes)).unwrap_or_default();
+            let index = |kind: &&str| files.get(&*name.replace(".log", kind)).map(hex::encode).unwrap_or_default();
             Some(format!("{base}:{}:{}", log.len(), indexes.iter().map(index).collect::<Vec<_>>().join(":")))
         });
         self.note(&format!("files {}", indexes.join(" ")), segments.collect::<Vec<_>>().join(" "));

@@ -19,7 +19,6 @@ type Sent = (i16, i32, i32);
 
 #[derive(Default)]
 struct Log {
-    start: i64,
     end: i64,
     /// Of two producers, what was appended.
     sent: [Vec<Sent>; 2],
@@ -68,7 +67,7 @@ impl Log {
         talk.rng.below(self.end as u64 + 3) as i64 - 1
     }
 
-    fn delete(&mut self, talk: &mut Talk<'_>) {
+    fn delete(&self, talk: &mut Talk<'_>) {
         let offset = self.any_offset(talk);
         let partition =
             with(|one: &mut DeleteRecordsPartition| (one.partition_index, one.offset) = (talk.seed, offset));
@@ -78,7 +77,6 @@ impl Log {
             with(|request: &mut DeleteRecordsRequest| (request.topics, request.timeout_ms) = (vec![topic], 30_000));
         let told = talk.ask(2, &request).topics.remove(0).partitions.remove(0);
         talk.hear(format!("DeleteRecords before {offset}"), (told.error_code, told.low_watermark));
-        self.start = self.start.max(told.low_watermark);
     }
 
     fn fetch(&self, talk: &mut Talk<'_>) {
@@ -100,10 +98,8 @@ impl Log {
     }
 
     fn list(&self, talk: &mut Talk<'_>) {
-        // Differs: the record with the largest time is not told once it is deleted.
-        let largest = if self.start == 0 { -3 } else { -2 };
         let time = if talk.rng.one_in(2) {
-            talk.rng.one_of(&[-1, -2, largest, largest, -4])
+            talk.rng.one_of(&[-1, -2, -3, -3, -4])
         } else {
             TIME + 50 * talk.rng.below(21) as i64
         };

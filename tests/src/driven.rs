@@ -1,4 +1,4 @@
-//! A broker and its disk as one value: made once, cloned for every input. Storage answers at once, time moves only when it
+//! A broker and its disk as one value, which a clone forks. Storage answers at once, time moves only when it
 //! is told to.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
