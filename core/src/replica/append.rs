@@ -98,7 +98,7 @@ impl Partition {
         }
         turn.note(Event::BatchAppended { request, topic, partition, offset, records, bytes });
         if let Role::Leader(leader) = &mut self.role {
-            leader.on_append(turn.now.monotonic, offset);
+            leader.credit_level(turn.now.monotonic, offset);
         }
         self.advance(turn);
         Ok(appended)

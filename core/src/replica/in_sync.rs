@@ -5,7 +5,7 @@
 //! ```
 
 use super::{AlteredIsr, FollowerPosition, IsrProposal, Partition, Placement, partition::Role};
-use crate::{error::ErrorCode, ids::*, trace::Event, turn::Turn};
+use crate::{error::ErrorCode, ids::*, sorted::SortedMap, time::Instant, trace::Event, turn::Turn};
 
 impl Partition {
     /// The in-sync replicas as the controller has them; `None` where this broker does not lead, or is alone.
@@ -39,13 +39,23 @@ impl Partition {
         }
     }
 
+    /// Makes up for the Fetches that passed the partition over, before a lag is judged or the in-sync set changes.
+    pub(super) fn count_fetches(&mut self, turn: &Turn<'_>, fetched_at: &SortedMap<BrokerId, Instant>) {
+        if let Role::Leader(leader) = &mut self.role {
+            leader.credit_level(turn.now.monotonic, self.log.log_end_offset());
+            leader.discount_silence(fetched_at);
+        }
+    }
+
     /// A follower has everything below its position. True if a watermark moved, high or low; or if it had everything and has not
     /// any more: then a Fetch came late, and what the follower says next is to be heard though nothing changed there.
     pub fn on_position(&mut self, turn: &mut Turn<'_>, at: FollowerPosition) -> bool {
         let (now, log_end, low) = (turn.now.monotonic, self.log.log_end_offset(), self.low_watermark());
         let Role::Leader(leader) = &mut self.role else { return false };
         let was_level = leader.is_level(at.replica, log_end);
-        if !leader.on_position(now, at, log_end) {
+        let is_new = leader.on_position(now, at, log_end);
+        leader.may_grow(at.replica, self.high_watermark);
+        if !is_new {
             return false;
         }
         let has_fallen = was_level && !leader.is_level(at.replica, log_end);
@@ -53,13 +63,7 @@ impl Partition {
         has_moved || has_fallen || self.low_watermark() != low
     }
 
-    /// The in-sync set is to change: a follower caught up, or some fell behind. True if the controller is to be asked.
-    pub fn may_grow(&mut self, replica: BrokerId) -> bool {
-        let high_watermark = self.high_watermark;
-        let Role::Leader(leader) = &mut self.role else { return false };
-        leader.may_grow(replica, high_watermark)
-    }
-
+    /// True if some fell behind, and the controller is to be asked.
     pub fn may_shrink(&mut self, turn: &Turn<'_>) -> bool {
         let end = self.log.log_end_offset();
         let Role::Leader(leader) = &mut self.role else { return false };

@@ -8,6 +8,9 @@
 //! ```
 //! Until the controller has agreed, whoever may be in sync counts: the committed set and the proposed one together, the
 //! *maximal* in-sync set.
+//!
+//! Differs from Kafka: a leader that stays into another epoch forgets where its followers are, since somebody else may have led in
+//! between. And the high watermark moves as soon as a replica that was joining is refused or fenced; Kafka's with the next records.
 
 use std::{cmp::Ordering, sync::Arc};
 
@@ -150,11 +153,21 @@ impl Leader {
         before.is_none_or(|seen| (seen.log_end, seen.log_start) != (log_end, log_start))
     }
 
-    /// Something is appended at `log_end`: who had everything before had it until now. Its Fetches tell of no partition that
-    /// nothing happens to.
-    pub fn on_append(&mut self, now: Instant, log_end: Offset) {
-        for follower in self.followers.values_mut().filter(|of| of.seen.is_some_and(|seen| seen.log_end == log_end)) {
-            follower.caught_up_at = Some(now);
+    /// Who is level at `log_end` is taken to have been so until now: its Fetches tell of no partition that nothing happens to.
+    pub fn credit_level(&mut self, now: Instant, log_end: Offset) {
+        for (id, follower) in self.followers.iter_mut() {
+            if self.placement.in_sync.contains(id) && follower.seen.is_some_and(|seen| seen.log_end == log_end) {
+                follower.caught_up_at = Some(now);
+            }
+        }
+    }
+
+    /// But not for longer than its broker has fetched at all: who fell silent while nothing was written gets no new time by an append.
+    pub fn discount_silence(&mut self, fetched_at: &SortedMap<BrokerId, Instant>) {
+        for (id, follower) in self.followers.iter_mut() {
+            if let (Some(seen), Some(latest)) = (follower.seen, fetched_at.get(id)) {
+                follower.caught_up_at = follower.caught_up_at.min(Some(seen.at.max(*latest)));
+            }
         }
     }
 

@@ -1,4 +1,7 @@
 //! What a replica lets others see: how far, in which leader epoch, and when there is nothing more to tell.
+//!
+//! Differs from Kafka: asked where an epoch ends, a log whose records are all deleted names the epoch of the last of them; Kafka's
+//! names the one that was asked for, with the same offset.
 
 use std::cmp::Ordering;
 

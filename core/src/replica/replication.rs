@@ -25,6 +25,8 @@ pub(super) struct Replication {
     fetchers: SortedMap<BrokerId, Fetcher>,
     /// Whose in-sync set is to be changed by the controller.
     proposing: SortedSet<TopicPartition>,
+    /// When each broker last fetched here while it was active, whatever partitions that told of.
+    fetched_at: SortedMap<BrokerId, Instant>,
     /// When leaders look for replicas that fell behind.
     laggards_at: Option<Instant>,
     pub throttles: Throttles,
@@ -80,6 +82,7 @@ impl Partitions {
     pub fn follow(&mut self, turn: &mut Turn<'_>, dir: &LogDir, id: TopicPartition, placement: &Placement) {
         let (Some(partition), Some(peers)) = (self.partitions.get_mut(&id), &self.replication.peers) else { return };
         let before = partition.followed();
+        partition.count_fetches(turn, &self.replication.fetched_at);
         partition.follow(turn, dir, peers, placement);
         let after = partition.followed();
         self.replication.move_fetcher(id, before, after);
@@ -164,19 +167,31 @@ impl Partitions {
     /// A follower's Fetch says where it is. True if a watermark moved.
     pub fn on_position(&mut self, turn: &mut Turn<'_>, id: TopicPartition, at: FollowerPosition) -> bool {
         let Some(partition) = self.partitions.get_mut(&id) else { return false };
+        partition.count_fetches(turn, &self.replication.fetched_at);
         let has_moved = partition.on_position(turn, at);
-        if partition.may_grow(at.replica) {
+        if partition.is_changing_in_sync() {
             self.replication.proposing.insert(id);
         }
         has_moved
+    }
+
+    /// A follower's Fetch has said all its positions, if it had any.
+    pub fn on_fetched_by(&mut self, now: Instant, replica: BrokerId) {
+        if self.replication.peers().is_some_and(|peers| peers.active.contains_key(&replica)) {
+            self.replication.fetched_at.insert(replica, now);
+        }
     }
 
     /// Every now and then leaders look who fell behind (`ReplicaManager.maybeShrinkIsr`).
     pub(super) fn look_for_laggards(&mut self, turn: &Turn<'_>) {
         let Some(every) = self.replication.peers.as_ref().map(|peers| peers.lag_max / 2) else { return };
         if is_due(&mut self.replication.laggards_at, turn.now.monotonic, every) {
-            let shrinking = self.partitions.iter_mut().filter_map(|(id, of)| of.may_shrink(turn).then_some(*id));
-            self.replication.proposing.extend(shrinking);
+            for (id, partition) in self.partitions.iter_mut() {
+                partition.count_fetches(turn, &self.replication.fetched_at);
+                if partition.may_shrink(turn) {
+                    self.replication.proposing.insert(*id);
+                }
+            }
         }
     }
 
@@ -193,8 +208,9 @@ impl Partitions {
         id: TopicPartition,
         answer: Option<Result<AlteredIsr, ErrorCode>>,
     ) {
-        let partition = self.partitions.get_mut(&id);
-        if partition.is_some_and(|partition| partition.on_proposal_answer(turn, answer)) {
+        let Some(partition) = self.partitions.get_mut(&id) else { return };
+        partition.count_fetches(turn, &self.replication.fetched_at);
+        if partition.on_proposal_answer(turn, answer) {
             self.replication.proposing.insert(id);
         }
     }

@@ -11,6 +11,7 @@ mod controller;
 mod coordinator;
 mod dump;
 mod dump_log;
+mod leader;
 mod log;
 mod metadata_log;
 mod producer;

@@ -90,8 +90,12 @@ fn fetch(broker: &mut TestBroker, version: i16, change: impl FnOnce(&mut FetchRe
         (topic.topic, topic.topic_id) = ("".into(), Uuid::from_bytes(PARTITION.topic.0));
     }
     request.topics = vec![topic];
+    ask_fetch(broker, version, &request)
+}
+
+fn ask_fetch(broker: &mut TestBroker, version: i16, request: &FetchRequest) -> Asked {
     let is_replica = request.replica_state.replica_id > 0;
-    broker.ask_with_waits((Api::Fetch, version), &request, |topics, turn, mut ask, request, waits| {
+    broker.ask_with_waits((Api::Fetch, version), request, |topics, turn, mut ask, request, waits| {
         ask.listener = if is_replica { Listener::Broker } else { Listener::Client };
         waits.fetch.on_fetch(turn, topics, ask, request)
     })
@@ -371,14 +375,42 @@ fn a_throttled_replica_asks_for_no_more_than_it_may_fetch() {
     assert_eq!(broker.topics.partitions.take_fetches(Instant::from_millis(paid + 10)).len(), 1);
 }
 
+/// Of broker 2.
+fn open_session(broker: &mut TestBroker) -> i32 {
+    let opened = fetch(broker, 15, |request, _| (request.replica_state.replica_id, request.session_epoch) = (2, 0));
+    opened.answer::<FetchResponse>().session_id
+}
+
 /// P2.
 #[test]
 fn a_consumer_that_names_the_session_of_a_follower_does_not_make_it_pass_a_partition_over() {
     let mut broker = broker(1, &[]);
-    let opened =
-        fetch(&mut broker, 15, |request, _| (request.replica_state.replica_id, request.session_epoch) = (2, 0));
-    let session = opened.answer::<FetchResponse>().session_id;
+    let session = open_session(&mut broker);
     broker.append(PARTITION.topic, 0, &[1]);
     let named = fetch(&mut broker, 15, |request, _| (request.session_id, request.session_epoch) = (session, 1));
     assert_eq!((named.answer::<FetchResponse>().error_code, broker.waits.fetch.missed(&broker.topics)), (0, None));
+}
+
+#[test]
+fn a_follower_that_fell_silent_while_nothing_was_written_gets_no_new_time_by_an_append() {
+    for is_silent in [false, true] {
+        let mut broker = broker(1, &[]);
+        let follow = |broker: &mut TestBroker, session: (i32, i32)| {
+            let mut request = FetchRequest::default();
+            (request.replica_state.replica_id, (request.session_id, request.session_epoch)) = (2, session);
+            ask_fetch(broker, 15, &request);
+        };
+        let tick = |broker: &mut TestBroker| {
+            broker.turn(|topics, turn| topics.partitions.on_tick(turn, &mut topics.dir, &topics.catalog.config))
+        };
+        tick(&mut broker);
+        let session = open_session(&mut broker);
+        broker.now.monotonic = broker.now.monotonic + broker.topics.catalog.config.replica_lag_max * 2;
+        if !is_silent {
+            follow(&mut broker, (session, 1));
+        }
+        broker.append(PARTITION.topic, 0, &[1]);
+        tick(&mut broker);
+        assert_eq!(broker.topics.partitions.get(PARTITION).unwrap().is_changing_in_sync(), is_silent);
+    }
 }

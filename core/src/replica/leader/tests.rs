@@ -118,7 +118,7 @@ fn who_had_everything_has_a_lags_time_for_what_comes_next() {
     leader.on_position(Instant(1), at(3, 15), 20);
     assert!(leader.is_level(BrokerId(2), 20) && !leader.is_level(BrokerId(3), 20));
     let later = Instant(1) + 10 * LAG;
-    leader.on_append(later, 20);
+    leader.credit_level(later, 20);
     assert!(!leader.is_level(BrokerId(2), 21));
     assert!(leader.may_shrink(later + LAG, 21));
     assert_eq!(proposed(&mut leader), Some(vec![1, 2]));

@@ -269,6 +269,7 @@ impl Topics {
                 self.touch(id);
             }
         }
+        self.partitions.on_fetched_by(turn.now.monotonic, replica);
     }
 
     /// Those of its partitions that are led elsewhere are to hear of new records soon.
