@@ -18,6 +18,7 @@ use crate::{
     tools::{FOR_SHORT, kafka, run},
 };
 
+pub const CLUSTER_ID: &str = "b3R0bGEtdGVzdHMtYXNrLQ";
 const PATIENCE: Duration = Duration::from_secs(120);
 
 /// What each node is told beside who it is, so that nobody waits for members that do not come. Who compares a broker of
@@ -39,9 +40,9 @@ for node in "$dir"/*.properties; do "$@" "$node" & pids="$pids $!"; done
 cat > /dev/null; kill -9 $pids; wait; rm -rf "$dir"
 "#;
 
-/// Some nodes, brokers and voters all of them. They end with it.
+/// Some nodes. They end with it.
 pub struct Apache {
-    /// Where clients reach each node.
+    /// Where clients reach each broker.
     addresses: Vec<SocketAddr>,
     dir: PathBuf,
     /// Holds the pipe that keeps Kafka alive.
@@ -49,20 +50,35 @@ pub struct Apache {
 }
 
 impl Apache {
-    /// Waits until all of them serve. `options` are those of `tools::kafka`.
+    /// Brokers and voters all of them. Waits until they serve. `options` are those of `tools::kafka`.
     ///
     /// # Errors
     /// Apache Kafka or Java is missing, or does not serve.
     pub fn start(nodes: usize, options: &[&str]) -> Result<Self, String> {
-        let server = kafka(options, "kafka.Kafka")?;
-        let dir = tempfile::Builder::new().prefix("apache-kafka-").tempdir().unwrap().keep();
         let ports = free_ports(2 * nodes);
         let (clients, controllers) = ports.split_at(nodes);
         let voters: Vec<String> = (1..).zip(controllers).map(|(id, port)| format!("{id}@127.0.0.1:{port}")).collect();
-        for (id, ports) in (1..).zip(clients.iter().zip(controllers)) {
+        let all = clients.iter().zip(controllers).map(|ports| configuration(ports, &voters.join(",")));
+        Self::start_as(&Vec::from_iter((1..).zip(all)), clients, nodes, options)
+    }
+
+    /// Nodes by their ids and properties. Waits until each of the ports `clients` tells of so many `brokers`.
+    ///
+    /// # Errors
+    /// Those of `start`.
+    pub fn start_as(
+        nodes: &[(usize, String)],
+        clients: &[u16],
+        brokers: usize,
+        options: &[&str],
+    ) -> Result<Self, String> {
+        let server = kafka(options, "kafka.Kafka")?;
+        let dir = tempfile::Builder::new().prefix("apache-kafka-").tempdir().unwrap().keep();
+        for (id, lines) in nodes {
             let properties = dir.join(format!("{id}.properties"));
-            fs::write(&properties, configuration(&dir, id, ports, &voters.join(","))).unwrap();
-            let cluster = ["format", "--cluster-id", "b3R0bGEtdGVzdHMtYXNrLQ", "--config"];
+            fs::write(&properties, format!("node.id={id}\nlog.dirs={}\n{lines}", log_dir(&dir, *id).display()))
+                .unwrap();
+            let cluster = ["format", "--cluster-id", CLUSTER_ID, "--config"];
             let mut format = kafka(FOR_SHORT, "kafka.tools.StorageTool")?;
             run(format.args(cluster).arg(properties), b"").success()?;
         }
@@ -76,7 +92,7 @@ impl Apache {
         let stderr = keeper.stderr.take().expect("its words are piped");
         let addresses = clients.iter().map(|port| SocketAddr::from((Ipv4Addr::LOCALHOST, *port))).collect();
         let apache = Self { addresses, dir, keeper };
-        wait_until_all_serve(&apache.addresses, stderr)?;
+        wait_until_all_serve(&apache.addresses, brokers, stderr)?;
         Ok(apache)
     }
 
@@ -101,22 +117,19 @@ fn log_dir(dir: &Path, id: usize) -> PathBuf {
     dir.join(format!("logs-{id}"))
 }
 
-fn configuration(dir: &Path, id: usize, (clients, controller): (&u16, &u16), voters: &str) -> String {
+fn configuration((clients, controller): (&u16, &u16), voters: &str) -> String {
     let own = format!(
         "process.roles=broker,controller
-node.id={id}
 controller.quorum.voters={voters}
 listeners=PLAINTEXT://127.0.0.1:{clients},CONTROLLER://127.0.0.1:{controller}
 controller.listener.names=CONTROLLER
-log.dirs={}
-",
-        log_dir(dir, id).display()
+"
     );
     CONFIGS.iter().fold(own, |lines, (name, value)| lines + &format!("{name}={value}\n"))
 }
 
 /// Ports below those that clients are given, so that none of them takes one meanwhile. No two calls give the same.
-fn free_ports(count: usize) -> Vec<u16> {
+pub fn free_ports(count: usize) -> Vec<u16> {
     static NEXT: LazyLock<Mutex<u16>> = LazyLock::new(|| Mutex::new(20_000 + (std::process::id() % 1_000) as u16 * 10));
     let mut next = NEXT.lock().unwrap();
     let is_free = |port: &u16| TcpListener::bind((Ipv4Addr::LOCALHOST, *port)).is_ok();
@@ -126,7 +139,7 @@ fn free_ports(count: usize) -> Vec<u16> {
     ports
 }
 
-fn wait_until_all_serve(addresses: &[SocketAddr], mut stderr: ChildStderr) -> Result<(), String> {
+fn wait_until_all_serve(addresses: &[SocketAddr], brokers: usize, mut stderr: ChildStderr) -> Result<(), String> {
     let said = Arc::new(Mutex::new(String::new()));
     let heard = Arc::clone(&said);
     std::thread::spawn(move || {
@@ -136,7 +149,7 @@ fn wait_until_all_serve(addresses: &[SocketAddr], mut stderr: ChildStderr) -> Re
         }
     });
     let begun = Instant::now();
-    while !addresses.iter().all(|address| knows_all(*address, addresses.len())) {
+    while !addresses.iter().all(|address| knows_all(*address, brokers)) {
         if begun.elapsed() > PATIENCE {
             return Err(format!("Apache Kafka does not serve: {}", said.lock().unwrap()));
         }

@@ -2,7 +2,8 @@
 //! One file per Kafka API, each with both directions: what a peer asks is read and answered, what this member asks is
 //! written and its answer read.
 //!
-//! Differs from Kafka: a member does not ask for its peers' versions first. All members of a cluster are of one build.
+//! Differs from Kafka: a member does not ask for its peers' versions first, and controllers do not register (KIP-919). All members are
+//! taken to speak the latest versions of Kafka 4.4.
 
 /// Puts into an answer where the leader is, which versions from 1 on have a place for. Each message has its own type for it.
 macro_rules! tell_leader {
@@ -82,13 +83,16 @@ use super::{
     decide::Wish,
 };
 use crate::{
-    controller::{BrokerRegistrationRequest, Heartbeat, HeartbeatReply},
+    controller::{BrokerRegistrationRequest, Heartbeat, HeartbeatReply, supported_features},
     effect::Address,
     error::ErrorCode,
     ids::{BrokerEpoch, BrokerId, DirectoryId, LeaderEpoch, ProducerId},
     log::layout::METADATA_TOPIC,
     quorum::{Answer, Question, ReplicaKey, Standing, VoterChange},
-    record::internal::control::{KRaftVersionFeature, Voter, VoterEndpoint},
+    record::internal::{
+        control::{KRaftVersionFeature, Voter, VoterEndpoint},
+        metadata::SupportedFeature,
+    },
     trace::event::CloseReason,
     wire::Api,
 };
@@ -116,6 +120,17 @@ pub const LISTENER_NAME: &str = "CONTROLLER";
 /// Of the quorum's protocol, that this build speaks. From 1 on the log names its voters.
 pub const KRAFT_VERSIONS: KRaftVersionFeature =
     KRaftVersionFeature { min_supported_version: 0, max_supported_version: 1 };
+
+/// What a node tells clients and its controller that it has: the controller's features, and the quorum's own.
+pub fn features_up_to(kraft_version_max: i16) -> Vec<SupportedFeature> {
+    let mut features = supported_features();
+    features.push(SupportedFeature {
+        name: update_features::KRAFT_VERSION.into(),
+        min_supported_version: KRAFT_VERSIONS.min_supported_version,
+        max_supported_version: kraft_version_max,
+    });
+    features
+}
 
 /// Who this node is to the others.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -34,7 +34,7 @@ const FEATURES: [Feature; 4] = [
     Feature { name: TRANSACTION_VERSION, min: 0, max: 2 },
 ];
 
-/// What a node of this build tells when it registers.
+/// Those of this build.
 pub fn supported_features() -> Vec<SupportedFeature> {
     let told = |feature: &Feature| SupportedFeature {
         name: feature.name.into(),

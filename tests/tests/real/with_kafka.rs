@@ -14,6 +14,7 @@ mod dump_log;
 mod leader;
 mod log;
 mod metadata_log;
+mod mixed;
 mod producer;
 mod quorum_state;
 mod tool;

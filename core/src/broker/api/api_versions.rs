@@ -25,11 +25,13 @@ use kafka_wire_core::StrBytes;
 
 use super::{Ask, Handled, update_features::KRAFT_VERSION};
 use crate::{
-    broker::{Topics, peer::KRAFT_VERSIONS},
-    controller::{Image, supported_features},
+    broker::{
+        Topics,
+        peer::{KRAFT_VERSIONS, features_up_to},
+    },
+    controller::Image,
     effect::Listener,
     error::ErrorCode,
-    record::internal::metadata::SupportedFeature,
     trace::event::CloseReason,
     turn::Turn,
     wire::Api,
@@ -78,12 +80,7 @@ fn served_at(listener: Listener) -> Vec<ApiVersion> {
 }
 
 fn supported(version: i16) -> Vec<SupportedFeatureKey> {
-    let kraft = SupportedFeature {
-        name: KRAFT_VERSION.into(),
-        min_supported_version: KRAFT_VERSIONS.min_supported_version,
-        max_supported_version: KRAFT_VERSIONS.max_supported_version,
-    };
-    let told = supported_features().into_iter().chain([kraft]).map(|feature| {
+    let told = features_up_to(KRAFT_VERSIONS.max_supported_version).into_iter().map(|feature| {
         let mut told = SupportedFeatureKey::default();
         told.name = StrBytes::from(&*feature.name);
         // Older clients cannot read a range that begins at 0.

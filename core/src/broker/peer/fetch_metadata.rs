@@ -63,8 +63,13 @@ pub(super) fn question(request: &FetchRequest, member: &Member) -> Result<Questi
         epoch: check_epoch(partition.current_leader_epoch)?,
         replica: ReplicaKey { id: BrokerId(replica), directory },
         from: LogPosition { epoch: partition.last_fetched_epoch, offset: partition.fetch_offset },
-        high_watermark: partition.high_watermark,
+        high_watermark: partition.high_watermark.max(0),
     })
+}
+
+/// What the quorum has as 0 is -1 on the wire. A follower of Kafka's that is told 0 after more ends its process.
+fn or_unknown(high_watermark: Offset) -> Offset {
+    if high_watermark > 0 { high_watermark } else { -1 }
 }
 
 pub(super) fn refusal(error: ErrorCode) -> FetchAnswer {
@@ -88,7 +93,7 @@ pub(super) fn response(answer: Answer, leader: Option<&Address>) -> FetchAnswer 
     };
     match said {
         Ok(Said::Fetched { high_watermark, records }) => {
-            partition.high_watermark = high_watermark;
+            partition.high_watermark = or_unknown(high_watermark);
             partition.records = records.bytes.into();
         }
         Ok(Said::Diverging { end }) => partition.diverging_epoch = Some((end.epoch, end.offset)),
@@ -106,7 +111,7 @@ pub(super) fn request(question: &Question, member: &Member) -> Option<FetchReque
     let Question::Fetch { epoch, replica, from, high_watermark } = question else { return None };
     let mut partition = FetchPartition::default();
     (partition.current_leader_epoch, partition.fetch_offset) = (*epoch, from.offset);
-    (partition.last_fetched_epoch, partition.high_watermark) = (from.epoch, *high_watermark);
+    (partition.last_fetched_epoch, partition.high_watermark) = (from.epoch, or_unknown(*high_watermark));
     partition.replica_directory_id = uuid(replica.directory);
     let mut topic = FetchTopic::default();
     (topic.topic_id, topic.partitions) = (METADATA_TOPIC_ID, vec![partition]);

@@ -394,3 +394,15 @@ fn a_piece_lies_within_its_snapshot() {
         assert_eq!(heard.is_ok(), is_told, "{heard:?}");
     }
 }
+
+#[test]
+fn a_high_watermark_that_is_not_known_is_minus_one_on_the_wire() {
+    let question =
+        Question::Fetch { epoch: 3, replica: key(1), from: LogPosition { epoch: 2, offset: 9 }, high_watermark: 0 };
+    let request = fetch_metadata::request(&question, &member(1)).unwrap();
+    assert_eq!(request.topics[0].partitions[0].high_watermark, -1);
+    assert_eq!(fetch_metadata::question(&request, &member(2)), Ok(question));
+    let said = Ok(Said::Fetched { high_watermark: 0, records: batches() });
+    let response = fetch_metadata::response(Answer { standing: standing(3, 2), said }, None);
+    assert_eq!(response.topics[0].partitions[0].high_watermark, -1);
+}

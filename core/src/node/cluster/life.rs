@@ -6,12 +6,10 @@ use crate::{
     broker::{
         Broker,
         decide::Due,
-        peer::{Answered, Asked, Errand, LISTENER_NAME, Lost, Reply, WantsProducerIds},
+        peer::{Answered, Asked, Errand, LISTENER_NAME, Lost, Reply, WantsProducerIds, features_up_to},
         registration::{HeartbeatTold, Life, Registration, Saying},
     },
-    controller::{
-        BrokerRegistrationRequest, Decision, Heartbeat, Moment, catalog::CLIENT_LISTENER, supported_features,
-    },
+    controller::{BrokerRegistrationRequest, Decision, Heartbeat, Moment, catalog::CLIENT_LISTENER},
     effect::{Address, Effect, NodeAnswer},
     error::ErrorCode,
     ids::*,
@@ -94,7 +92,7 @@ impl Cluster {
             broker: member.key.id,
             incarnation,
             listeners: vec![endpoint(CLIENT_LISTENER, &catalog.address), endpoint(LISTENER_NAME, &member.address)],
-            features: supported_features(),
+            features: features_up_to(self.options.kraft_version_max),
             rack: Some(catalog.started_config().rack.as_str()).filter(|rack| !rack.is_empty()).map(Into::into),
             directories: vec![self.directory],
             cordoned_directories: None,

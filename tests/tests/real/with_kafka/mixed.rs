@@ -1,0 +1,85 @@
+//! What members say to each other is real, too: nodes of ours and of Apache Kafka are one cluster (decision 25).
+//!
+//! ```text
+//! ours lead the quorum ──both stop──▶ Kafka leads it, all partitions, groups and transactions ──its voter is killed──▶ ours again
+//! ```
+
+mod clients;
+mod nodes;
+
+use std::{
+    fs,
+    thread::sleep,
+    time::{Duration, Instant},
+};
+
+use ottla_tests::asker::PATIENCE;
+
+use self::{
+    clients::{Clients, TOPIC},
+    nodes::{Nodes, OURS, THEIR_BROKER, THEIR_CONTROLLER},
+};
+use super::tool::Tool;
+
+const SEGMENT: &str = "00000000000000000000.log";
+
+#[test]
+fn our_nodes_and_those_of_apache_kafka_are_one_cluster() {
+    let mut nodes = Nodes::start();
+    let create = ["--create", "--topic", TOPIC, "--partitions", "3", "--replication-factor", "3"];
+    Tool::Topics.said(nodes.address(THEIR_BROKER), &create);
+    let mut clients = Clients::start(nodes.address(THEIR_BROKER));
+    clients.write("aborted");
+    clients.end(false);
+    clients.write("begun with each");
+    wait_until_replicas_are_the_same(&nodes);
+
+    // Who stops first lacks the end of the metadata log, so that only Kafka's controller can be elected by it.
+    OURS.into_iter().for_each(|id| nodes.stop(id));
+    OURS.into_iter().for_each(|id| nodes.start_again(id));
+    clients.end(true);
+    clients.write("begun with Kafka");
+
+    nodes.kill_their_controller();
+    elect_preferred(&nodes);
+    clients.end(true);
+    clients.close();
+    wait_until_replicas_are_the_same(&nodes);
+
+    let dump = metadata_log(&nodes);
+    let registered = Vec::from_iter(dump.lines().filter(|line| line.contains("REGISTER_BROKER_RECORD")));
+    assert!(registered.len() >= 5 && registered.iter().all(|line| line.contains("kraft.version")), "{registered:#?}");
+    let leaders: Vec<usize> =
+        dump.lines().filter_map(|line| line.split_once("\"leaderId\":")?.1[..1].parse().ok()).collect();
+    let ends = [leaders[0], leaders[leaders.len() - 1]];
+    assert!(leaders.contains(&THEIR_CONTROLLER) && !ends.contains(&THEIR_CONTROLLER), "{leaders:?}");
+}
+
+/// It is refused until there is a controller, and replicas are in sync.
+fn elect_preferred(nodes: &Nodes) {
+    let elect = || {
+        Tool::LeaderElection.ask(nodes.address(OURS[0]), &["--election-type", "preferred", "--all-topic-partitions"])
+    };
+    let begun = Instant::now();
+    while let Some(refused) = Some(elect()).filter(|ended| ended.code != 0) {
+        assert!(begun.elapsed() < PATIENCE, "{}", refused.all());
+    }
+}
+
+fn wait_until_replicas_are_the_same(nodes: &Nodes) {
+    let begun = Instant::now();
+    let topics = [TOPIC, "__consumer_offsets", "__transaction_state"];
+    for file in topics.iter().flat_map(|topic| [0, 1, 2].map(|partition| format!("{topic}-{partition}/{SEGMENT}"))) {
+        let read = |id| fs::read(nodes.log_dir(id).join(&file)).unwrap_or_default();
+        while read(THEIR_BROKER).is_empty() || OURS.iter().any(|id| read(*id) != read(THEIR_BROKER)) {
+            assert!(begun.elapsed() < PATIENCE, "the replicas of {file} differ");
+            sleep(Duration::from_millis(50));
+        }
+    }
+}
+
+/// As Kafka's broker has observed it.
+fn metadata_log(nodes: &Nodes) -> String {
+    let log = nodes.log_dir(THEIR_BROKER).join("__cluster_metadata-0").join(SEGMENT);
+    Tool::DumpLog.run(&["--cluster-metadata-decoder", "--files", log.to_str().unwrap()]).expect_success()
+}
