@@ -4,7 +4,7 @@
 //!            time-out                  a majority would vote            a majority voted
 //! unattached ───────▶ prospective ────────────────────────▶ candidate ────────────────▶ leader
 //!    ▲  ▲                │   ▲                                  │                         │ hears no majority, stops
-//!    │  └─ higher epoch ─┘   └──────── refused, time-out ───────┘                         ▼
+//!    │  └─ higher epoch ─┘   └──────────── time-out ────────────┘                         ▼
 //!    │      follower ◀── somebody leads ── whoever does not                           resigned
 //!    └────────────────────────── a new epoch, after a while ──────────────────────────────┘
 //! ```
@@ -59,6 +59,7 @@ pub struct QuorumOptions {
     /// Drawn anew from here to twice as much. Longer after elections that came to nothing.
     pub election_timeout: Duration,
     pub fetch_timeout: Duration,
+    /// Those who may follow a leader that resigned stand one after the other, within this.
     pub election_backoff_max: Duration,
     pub request_timeout: Duration,
     /// How long a leader keeps a Fetch that finds nothing new.
@@ -252,6 +253,11 @@ impl Quorum {
         parked.into_iter().chain(self.held.iter().filter_map(|(_, act)| act.request())).collect()
     }
 
+    /// Whether it would still hear the answer to a question of its own.
+    pub fn awaits(&self, from: BrokerId, ask: AskId) -> bool {
+        self.links.awaits(from, ask)
+    }
+
     pub fn is_leader(&self) -> bool {
         matches!(self.role, Role::Leader(_))
     }
@@ -293,7 +299,7 @@ impl Quorum {
     }
 
     pub fn on_question(&mut self, scene: &mut Scene<'_>, request: RequestId, question: Question) {
-        if question.epoch() > LEAP_MAX.max(self.state.epoch + 1) {
+        if question.epoch() > LEAP_MAX.max(self.state.epoch + 1) || question.is_of_a_later_log() {
             return self.answer(scene, request, Err(ErrorCode::InvalidRequest));
         }
         match question {
@@ -327,7 +333,8 @@ impl Quorum {
             return self.links.rest(from, scene.now + RETRY_BACKOFF);
         }
         // It may speak of another epoch than the one it was asked in.
-        if self.learn(scene, answer.standing) {
+        let is_to_the_point = answer.standing.epoch == self.state.epoch && answer.said.is_ok();
+        if self.learn(scene, answer.standing) && !is_to_the_point {
             return self.pursue(scene);
         }
         if answer.standing.epoch < self.state.epoch {

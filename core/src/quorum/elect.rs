@@ -1,4 +1,6 @@
 //! From one role into another (`QuorumState`).
+//!
+//! Differs from Kafka: who stood in an epoch and then followed its leader follows after a restart, too; Kafka's stands again.
 
 use crate::sorted::{SortedMap, SortedSet};
 
@@ -19,7 +21,7 @@ impl Quorum {
         match (state.leader, state.voted) {
             (Some(leader), _) if leader == self.me.id => self.enter_resigned(scene),
             (Some(leader), _) => self.enter_follower(scene, state.epoch, leader),
-            (None, Some(voted)) if voted == self.me && self.may_stand() => self.enter_candidate(scene, state.epoch, 0),
+            (None, Some(voted)) if voted == self.me && self.may_stand() => self.enter_candidate(scene, state.epoch),
             _ => self.enter_unattached(scene, state, None),
         }
     }
@@ -29,7 +31,7 @@ impl Quorum {
     /// Not after a commit that failed: the time-out is what keeps it from trying a full disk without a pause.
     pub fn stand_if_alone(&mut self, scene: &mut Scene<'_>) {
         if self.is_voter() && self.voters.majority() == 1 && !matches!(self.role, Role::Candidate(_)) {
-            self.enter_candidate(scene, self.state.epoch + 1, 0);
+            self.enter_candidate(scene, self.state.epoch + 1);
         }
     }
 
@@ -56,7 +58,8 @@ impl Quorum {
         let election_at = match &self.role {
             Role::Unattached(unattached) => unattached.election_at,
             Role::Prospective(ballot) | Role::Candidate(ballot) => Some(ballot.election_at),
-            _ => None,
+            Role::Resigned(resigned) => Some(resigned.election_at),
+            Role::Leader(_) | Role::Follower(_) => None,
         };
         self.enter_unattached(scene, ElectionState { epoch, ..ElectionState::default() }, election_at);
     }
@@ -67,16 +70,15 @@ impl Quorum {
         self.enter(scene, state, Role::Unattached(Unattached { election_at }));
     }
 
-    pub(super) fn enter_prospective(&mut self, scene: &mut Scene<'_>, lost: u32) {
-        let ballot = self.ballot(scene, lost);
-        let state = self.state;
+    pub(super) fn enter_prospective(&mut self, scene: &mut Scene<'_>, state: ElectionState) {
+        let ballot = self.ballot(scene);
         self.enter(scene, state, Role::Prospective(ballot));
         self.count_own_vote(scene);
     }
 
     /// Votes for itself, which counts once it is durable.
-    pub(super) fn enter_candidate(&mut self, scene: &mut Scene<'_>, epoch: LeaderEpoch, lost: u32) {
-        let ballot = self.ballot(scene, lost);
+    pub(super) fn enter_candidate(&mut self, scene: &mut Scene<'_>, epoch: LeaderEpoch) {
+        let ballot = self.ballot(scene);
         let state = ElectionState { epoch, leader: None, voted: Some(self.me) };
         self.enter(scene, state, Role::Candidate(ballot));
         if let Role::Candidate(ballot) = &mut self.role {
@@ -85,13 +87,12 @@ impl Quorum {
         self.count_own_vote(scene);
     }
 
-    fn ballot(&self, scene: &mut Scene<'_>, lost: u32) -> Ballot {
+    fn ballot(&self, scene: &mut Scene<'_>) -> Ballot {
         Ballot {
             election_at: self.draw_election_at(scene),
             granted: SortedSet::default(),
             refused: SortedSet::default(),
             version: self.version,
-            lost,
         }
     }
 
@@ -127,7 +128,7 @@ impl Quorum {
         let unaware = self.voters.ids().filter(|id| *id != self.me.id).collect();
         let mut successors: Vec<BrokerId> = Vec::new();
         let end_of = |id: &BrokerId| match &self.role {
-            Role::Leader(leader) => leader.progress.get(id).map(|progress| progress.end),
+            Role::Leader(leader) => leader.progress.get(id)?.log_end(),
             _ => None,
         };
         // Those who have most come first. Not by `sort`, each use of which adds kilobytes to the page's module (decision 12).
@@ -168,11 +169,9 @@ impl Quorum {
         let may_stand = self.may_stand();
         match &mut self.role {
             Role::Follower(follower) if !may_stand => follower.fetch_until = None,
-            Role::Unattached(_) | Role::Follower(_) => self.enter_prospective(scene, 0),
-            Role::Prospective(_) => self.give_up(scene),
-            Role::Candidate(ballot) => {
-                let lost = ballot.lost + 1;
-                self.enter_prospective(scene, lost);
+            Role::Prospective(_) if self.state.leader.is_some() => self.give_up(scene),
+            Role::Unattached(_) | Role::Follower(_) | Role::Prospective(_) | Role::Candidate(_) => {
+                self.enter_prospective(scene, self.state)
             }
             Role::Leader(leader) if leader.quorum_until <= scene.now => self.on_quorum_due(scene),
             Role::Leader(leader) => {
@@ -196,7 +195,7 @@ impl Quorum {
     }
 
     /// Epochs that have come and gone since it last saw a leader at work.
-    pub(super) fn epochs_in_vain(&self) -> i32 {
+    fn epochs_in_vain(&self) -> i32 {
         (self.state.epoch - self.led_in - 1).max(0)
     }
 

@@ -1,6 +1,8 @@
 //! What a follower does, voter or observer: it fetches, cuts off what the leader does not have, appends what it has.
 
-use super::{Act, LogPosition, Question, Quorum, Records, ReplicaKey, Said, Scene, role::Role, vote::succession_at};
+use std::time::Duration;
+
+use super::{Act, LogPosition, Question, Quorum, Records, ReplicaKey, Said, Scene, role::Role};
 use crate::{
     error::ErrorCode,
     ids::{BrokerId, LeaderEpoch, Offset},
@@ -85,17 +87,24 @@ impl Quorum {
             return Err(ErrorCode::InvalidRequest);
         }
         self.learn(scene, super::Standing { epoch, leader: Some(leader) });
-        let backoff_max = self.options.election_backoff_max;
-        let place = successors.iter().position(|successor| *successor == self.me);
-        if let (Role::Follower(follower), Some(place)) = (&mut self.role, place)
+        let stands_at = scene.now + self.succession_backoff(successors);
+        if let Role::Follower(follower) = &mut self.role
             && follower.leader == leader
         {
-            let at = succession_at(place, backoff_max, scene.now);
-            follower.fetch_until = follower.fetch_until.map(|until| until.min(at));
+            follower.fetch_until = follower.fetch_until.and(Some(stands_at));
             // The others may vote against the one that left.
             follower.has_fetched = false;
         }
         Ok(Said::Heard)
+    }
+
+    /// The first successor stands at once, each later one after twice the time of the one before, and who is none last
+    /// (`KafkaRaftClient.strictExponentialElectionBackoffMs`).
+    fn succession_backoff(&self, successors: &[ReplicaKey]) -> Duration {
+        match successors.iter().take_while(|successor| **successor != self.me).count() {
+            0 => Duration::ZERO,
+            place => self.options.election_backoff_max / (1 << (successors.len() - place).min(31)),
+        }
     }
 
     pub(super) fn on_fetched(

@@ -148,7 +148,7 @@ impl Quorum {
     }
 
     /// Q7: 0 until a record of its own epoch is committed. Others may know of more that was committed before.
-    fn told_high_watermark(&self) -> Offset {
+    pub(super) fn told_high_watermark(&self) -> Offset {
         match &self.role {
             Role::Leader(leader) if self.high_watermark > leader.epoch_start => self.high_watermark,
             _ => 0,

@@ -50,9 +50,13 @@ impl Links {
         ask
     }
 
+    pub fn awaits(&self, from: BrokerId, ask: AskId) -> bool {
+        matches!(self.links.get(&from), Some(Link::Waiting { ask: waiting, .. }) if *waiting == ask)
+    }
+
     /// False: nobody waits for that answer any more.
     pub fn answered(&mut self, from: BrokerId, ask: AskId) -> bool {
-        let is_awaited = matches!(self.links.get(&from), Some(Link::Waiting { ask: waiting, .. }) if *waiting == ask);
+        let is_awaited = self.awaits(from, ask);
         if is_awaited {
             self.links.remove(&from);
         }

@@ -63,6 +63,15 @@ impl Question {
         | Self::FetchSnapshot { epoch, .. }) = self;
         *epoch
     }
+
+    /// The asker says that it has records of an epoch that has not begun for it.
+    pub(super) fn is_of_a_later_log(&self) -> bool {
+        match self {
+            Self::Vote { epoch, last, is_pre_vote: false, .. } => last.epoch >= *epoch,
+            Self::Vote { epoch, last, .. } | Self::Fetch { epoch, from: last, .. } => last.epoch > *epoch,
+            _ => false,
+        }
+    }
 }
 
 /// What every answer says of its sender.

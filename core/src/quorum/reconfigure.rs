@@ -1,6 +1,8 @@
 //! Who votes may change (KIP-853): what a member does when another set of voters is in its log, committed or not; and what
 //! a leader knows of everybody who fetches from it.
 
+use std::time::Duration;
+
 use super::{
     Quorum, ReplicaKey, Scene, Voters,
     role::{Progress, Role},
@@ -13,13 +15,16 @@ use crate::{
 
 /// Observers that a leader remembers. Beyond it whoever fetched longest ago is forgotten.
 const OBSERVERS_MAX: usize = 1_000;
+/// An observer that has not fetched for so long is not told of (`LeaderState.OBSERVER_SESSION_TIMEOUT_MS`).
+const OBSERVER_SESSION: Duration = Duration::from_secs(300);
 
 /// What a leader tells of the quorum (DescribeQuorum).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Described {
     pub leader: BrokerId,
     pub epoch: LeaderEpoch,
-    pub high_watermark: Offset,
+    /// `None` until a record of its own epoch is committed (Q7).
+    pub high_watermark: Option<Offset>,
     pub voters: Vec<DescribedReplica>,
     pub observers: Vec<DescribedReplica>,
 }
@@ -47,9 +52,12 @@ impl Progress {
         self.heard_at = Some(now);
     }
 
+    pub(super) fn log_end(&self) -> Option<Offset> {
+        self.fetched_at.map(|_| self.end)
+    }
+
     fn described(&self, key: ReplicaKey) -> DescribedReplica {
-        let log_end = self.fetched_at.map(|_| self.end);
-        DescribedReplica { key, log_end, fetched_at: self.fetched_at, caught_up_at: self.caught_up_at }
+        DescribedReplica { key, log_end: self.log_end(), fetched_at: self.fetched_at, caught_up_at: self.caught_up_at }
     }
 }
 
@@ -134,12 +142,15 @@ impl Quorum {
             false => Some(leader.progress.get(&id)?.described(self.voters.key_of(id)?)),
         };
         let others = leader.observers.iter().map(|(key, progress)| progress.described(*key));
+        // Who fetches without an id is no replica.
+        let others =
+            others.filter(|it| it.key.id.0 >= 0 && it.fetched_at.is_some_and(|at| now < at + OBSERVER_SESSION));
         // A leader that removed itself observes until that is committed.
         let observers = others.chain((!self.is_voter()).then_some(own)).collect();
         Some(Described {
             leader: self.me.id,
             epoch: self.state.epoch,
-            high_watermark: self.high_watermark,
+            high_watermark: Some(self.told_high_watermark()).filter(|told| *told > 0),
             voters: self.voters.ids().filter_map(voter).collect(),
             observers,
         })

@@ -33,8 +33,6 @@ pub struct Ballot {
     pub refused: SortedSet<BrokerId>,
     /// The election state whose durability makes its own vote count.
     pub version: u64,
-    /// Elections lost in a row.
-    pub lost: u32,
 }
 
 #[derive(Clone, Debug)]
@@ -111,7 +109,7 @@ impl Role {
         Self::Unattached(Unattached { election_at: None })
     }
 
-    pub(super) fn deadline(&self) -> Option<Instant> {
+    pub fn deadline(&self) -> Option<Instant> {
         match self {
             Self::Unattached(unattached) => unattached.election_at,
             Self::Prospective(ballot) | Self::Candidate(ballot) => Some(ballot.election_at),

@@ -42,7 +42,7 @@ fn who_led_before_a_crash_has_resigned() {
     let voters = Voters::new([key(1), key(2), key(3)]);
     let mut quorum = Quorum::open(QuorumOptions::default(), key(1), voters, (state, LogFacts::default()), &mut scene);
     assert_eq!(quorum.role().name(), "resigned");
-    let last = LogPosition { epoch: 3, offset: 100 };
+    let last = LogPosition { epoch: 2, offset: 100 };
     let question = Question::Vote { epoch: 3, candidate: key(2), voter: key(1), last, is_pre_vote: false };
     quorum.on_question(&mut scene, RequestId(1), question);
     let answers = scene.acts.iter().filter_map(|act| match act {
@@ -134,7 +134,7 @@ fn who_is_not_meant_stays_as_it_is() {
     let voters = Voters::new([key(1), key(2), key(3)]);
     let mut quorum = Quorum::open(QuorumOptions::default(), key(1), voters, found, &mut scene);
     let (last, voter) =
-        (LogPosition { epoch: 9, offset: 9 }, ReplicaKey { id: BrokerId(1), directory: key(7).directory });
+        (LogPosition { epoch: 8, offset: 9 }, ReplicaKey { id: BrokerId(1), directory: key(7).directory });
     let vote = Question::Vote { epoch: 9, candidate: key(2), voter, last, is_pre_vote: false };
     let begin = Question::BeginQuorumEpoch { epoch: 9, leader: BrokerId(2), voter };
     scene.acts.clear();
@@ -231,7 +231,7 @@ fn key(id: i32) -> ReplicaKey {
 fn leader(scene: &mut Scene<'_>) -> Quorum {
     let (voters, found) = (Voters::new([1, 2, 3].map(key)), (ElectionState::default(), LogFacts::default()));
     let mut quorum = Quorum::open(QuorumOptions::default(), key(1), voters, found, scene);
-    quorum.enter_candidate(scene, 1, 0);
+    quorum.enter_candidate(scene, 1);
     quorum.on_persisted(scene, 1);
     quorum.on_vote_answer(scene, BrokerId(2), true);
     quorum.on_persisted(scene, 2);
@@ -279,6 +279,17 @@ fn an_observer_that_fetches_no_more_is_not_caught_up() {
     quorum.on_question(&mut scene, RequestId(1), fetch(4, 10));
     assert!(quorum.is_caught_up(scene.now + SECOND, key(4)));
     assert!(!quorum.is_caught_up(scene.now + QuorumOptions::default().fetch_timeout, key(4)));
+}
+
+#[test]
+fn an_observer_is_told_of_if_it_has_an_id_and_for_five_minutes() {
+    let (mut rng, mut acts) = (Rng::new(1), Vec::new());
+    let mut scene = Scene { now: Instant(0), rng: &mut rng, acts: &mut acts };
+    let mut quorum = leader(&mut scene);
+    quorum.on_question(&mut scene, RequestId(1), fetch(4, 10));
+    quorum.on_question(&mut scene, RequestId(2), fetch(-1, 10));
+    let told = [299, 300].map(|seconds| quorum.described(scene.now + seconds * SECOND).unwrap().observers.len());
+    assert_eq!(told, [1, 0]);
 }
 
 #[test]

@@ -1,7 +1,5 @@
 //! Asking for votes, and giving them.
 
-use std::time::Duration;
-
 use super::{
     LogPosition, Question, Quorum, ReplicaKey, Said, Scene,
     role::{Ballot, Role},
@@ -9,7 +7,6 @@ use super::{
 use crate::{
     error::ErrorCode,
     ids::{BrokerId, LeaderEpoch},
-    time::Instant,
 };
 
 impl Quorum {
@@ -45,22 +42,14 @@ impl Quorum {
 
     fn count(&mut self, scene: &mut Scene<'_>) {
         let (majority, blocking) = (self.voters.majority(), self.voters.minority_that_blocks());
-        // Who begin again within the time of one write split the vote again.
-        let (backoff_max, may_hurry) = (self.options.election_backoff_max, self.epochs_in_vain() == 0);
         let Some(ballot) = ballot_of(&mut self.role) else { return };
-        let (is_won, is_lost, lost) = (ballot.granted.len() >= majority, ballot.refused.len() >= blocking, ballot.lost);
+        let (is_won, is_lost) = (ballot.granted.len() >= majority, ballot.refused.len() >= blocking);
         let granting = ballot.granted.iter().copied().collect();
         match self.role {
-            Role::Prospective(_) if is_won => {
-                let epoch = self.state.epoch + 1;
-                self.enter_candidate(scene, epoch, lost);
-            }
+            Role::Prospective(_) if is_won => self.enter_candidate(scene, self.state.epoch + 1),
             Role::Prospective(_) if is_lost => self.give_up(scene),
             Role::Candidate(_) if is_won => self.enter_leader(scene, granting),
-            Role::Candidate(ref mut ballot) if is_lost && may_hurry => {
-                // Rests before it tries again, longer each time.
-                ballot.election_at = ballot.election_at.min(scene.now + backoff(lost, backoff_max, scene));
-            }
+            // A candidate that lost waits out its time, which is drawn: somebody else may have won.
             _ => {}
         }
     }
@@ -86,10 +75,10 @@ impl Quorum {
         if is_pre_vote {
             return Ok(Said::Vote { is_granted: is_up_to_date && self.misses_a_leader() });
         }
-        if self.state.voted == Some(candidate) && self.state.leader.is_none() {
+        let may_vote = matches!(self.role, Role::Unattached(_) | Role::Prospective(_));
+        if may_vote && self.state.voted == Some(candidate) {
             return Ok(Said::Vote { is_granted: true });
         }
-        let may_vote = matches!(self.role, Role::Unattached(_) | Role::Prospective(_));
         let is_granted = may_vote && self.state.voted.is_none() && self.state.leader.is_none() && is_up_to_date;
         if is_granted {
             self.grant(scene, candidate);
@@ -111,8 +100,10 @@ impl Quorum {
     /// Written down before it is told (Q5): the answer waits for it.
     fn grant(&mut self, scene: &mut Scene<'_>, candidate: ReplicaKey) {
         let state = super::ElectionState { voted: Some(candidate), ..self.state };
-        // Who gets the vote has as good a chance as we: it gets its time.
-        self.enter_unattached(scene, state, None);
+        match self.role {
+            Role::Prospective(_) => self.enter_prospective(scene, state),
+            _ => self.enter_unattached(scene, state, None),
+        }
     }
 }
 
@@ -120,20 +111,5 @@ fn ballot_of(role: &mut Role) -> Option<&mut Ballot> {
     match role {
         Role::Prospective(ballot) | Role::Candidate(ballot) => Some(ballot),
         _ => None,
-    }
-}
-
-/// Doubles with every election lost in a row, up to `max`, the latter half of it drawn.
-fn backoff(lost: u32, max: Duration, scene: &mut Scene<'_>) -> Duration {
-    let whole = (Duration::from_millis(50) * 2_u32.pow(lost.min(10))).min(max);
-    let half = whole.as_micros() as u64 / 2;
-    Duration::from_micros(half + scene.rng.below(half.max(1)))
-}
-
-/// Until when a follower that may succeed waits, by its place among the successors (`strictExponentialElectionBackoff`).
-pub(super) fn succession_at(place: usize, max: Duration, now: Instant) -> Instant {
-    match place {
-        0 => now,
-        place => now + (Duration::from_millis(50) * 2_u32.pow(place.min(10) as u32)).min(max),
     }
 }

@@ -4,6 +4,7 @@
 //! - Whoever leads the quorum tells what it knows of voters and observers (KIP-595, KIP-836); any broker forwards it.
 //! - Only `__cluster_metadata-0` is asked about, and nothing else beside it; else each partition is
 //!   UNKNOWN_TOPIC_OR_PARTITION.
+//! - The high watermark is -1 until the leader has committed a record. An observer is left out once it has been silent for five minutes.
 //! - Times are of this node's wall clock, as long ago from now as the leader counts it; -1 if never.
 //!
 //! Versions
@@ -107,7 +108,7 @@ fn partition(now: Now, version: i16, quorum: &DescribedQuorum) -> PartitionData 
     let mut partition = PartitionData::default();
     partition.leader_id = described.leader.0;
     partition.leader_epoch = described.epoch;
-    partition.high_watermark = described.high_watermark;
+    partition.high_watermark = described.high_watermark.unwrap_or(-1);
     partition.current_voters = states(&described.voters);
     partition.observers = states(&described.observers);
     partition

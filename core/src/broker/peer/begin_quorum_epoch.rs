@@ -11,6 +11,8 @@
 //!
 //! Differs from Kafka
 //! - A member that was told at its start where the leader is goes by that.
+//! - A follower that is reminded begins its fetch time-out anew: a slow disk does not make it stand against a leader that lives.
+//! - A voter that was not reached is told again after 20 ms; in Kafka after half a fetch time-out.
 
 use kafka_wire::{
     BeginQuorumEpochRequest, BeginQuorumEpochResponse,

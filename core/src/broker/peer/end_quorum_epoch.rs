@@ -8,7 +8,8 @@
 //! - 1 flexible, successors with their directories, the leader's address (KIP-853)
 //!
 //! Differs from Kafka
-//! - Nothing a peer can see.
+//! - A follower that is told grants pre-votes at once, so that the leader need not stay to give its own.
+//! - Who led before a restart names its successors by their ids. Kafka's names none, and all stand at once.
 
 use kafka_wire::{
     EndQuorumEpochRequest, EndQuorumEpochResponse,

@@ -12,6 +12,8 @@
 //!
 //! Differs from Kafka
 //! - `max_wait_ms` and `max_bytes` are not heeded: the leader has bounds of its own.
+//! - A voter fetches from its leader alone. Kafka's asks any voter while it knows or reaches no leader.
+//! - A leader resigns once no majority has fetched for 1.5 fetch time-outs. Among more than three voters Kafka's may lead on for longer.
 
 use bytes::Bytes;
 use kafka_wire::{

@@ -12,6 +12,7 @@
 //! Differs from Kafka
 //! - After elections that came to nothing the next ones get more time: slow disks get a leader, too.
 //! - A leap to an epoch of 2²⁹ or more is INVALID_REQUEST, in every request of the quorum: elections need epochs that are left.
+//! - Who is not meant stays in its epoch, here and in BeginQuorumEpoch. Kafka's enters the asker's first.
 
 use kafka_wire::{
     VoteRequest, VoteResponse,

@@ -11,13 +11,13 @@ use self::{
     history::History,
     others::{Controller, Follower},
 };
-use crate::tools::{java, run};
+use super::script::{Script, expect_the_same};
 
 /// Beyond the first ones: those that failed.
 const RARE: [u64; 7] = [221, 922, 1269, 1725, 2146, 2506, 3558];
 const DRAWS: usize = 200;
 
-fn drawn(seed: u64) -> Vec<(String, Option<String>)> {
+fn drawn(seed: u64) -> Script {
     let rng = &mut Rng::new(seed);
     let history = &mut History::new(rng.one_of(&[1, 2, 3]));
     let (mut controller, mut followers) = (Controller::new(), [2, 3, 4].map(Follower::new));
@@ -48,22 +48,8 @@ fn drawn(seed: u64) -> Vec<(String, Option<String>)> {
 #[test]
 fn our_leader_keeps_in_sync_whom_that_of_apache_kafka_does() {
     let seeds = (0..if Effort::asked() == Effort::Full { 4_000 } else { 150 }).chain(RARE);
-    let histories: Vec<_> = seeds.clone().map(drawn).collect();
-    let script: String = histories.iter().flatten().flat_map(|(line, _)| [line, "\n"]).collect();
-    let dir = tempfile::tempdir().expect("a directory");
-    let said = run(java("leader/Lead.java").arg(dir.path()), script.as_bytes()).expect_success();
-    let (mut said, mut differences) = (std::str::from_utf8(&said).unwrap().lines(), Vec::new());
-    for (seed, lines) in seeds.zip(&histories) {
-        let theirs: Vec<_> = lines.iter().map(|(_, seen)| seen.as_ref().and_then(|_| said.next())).collect();
-        if let Some(at) = lines.iter().zip(&theirs).position(|((_, ours), theirs)| ours.as_deref() != *theirs) {
-            println!("leader, seed {seed}");
-            lines[..at].iter().filter(|(_, seen)| seen.is_none()).for_each(|(line, _)| println!("  {line}"));
-            println!("  {}\n  - {:?}\n  + {:?}", lines[at].0, theirs[at], lines[at].1);
-            differences.push(seed);
-        }
-    }
-    assert!(differences.is_empty(), "Kafka (-) and we (+) differ in the seeds {differences:?}");
+    let told = expect_the_same("leader/Lead.java", seeds, drawn);
     for answer in ["agree", "INELIGIBLE_REPLICA", "INVALID_UPDATE_VERSION"] {
-        assert!(script.contains(answer), "no proposal met with {answer}");
+        assert!(told.contains(answer), "no proposal met with {answer}");
     }
 }

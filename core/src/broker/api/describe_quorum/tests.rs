@@ -25,7 +25,7 @@ fn quorum() -> DescribedQuorum {
     let observers = vec![replica(4, Some(20), Some(8_999), Some(8_999))];
     let address = |port| Address { host: "host".to_owned(), port };
     DescribedQuorum {
-        described: Described { leader: BrokerId(1), epoch: 6, high_watermark: 19, voters, observers },
+        described: Described { leader: BrokerId(1), epoch: 6, high_watermark: Some(19), voters, observers },
         addresses: vec![(BrokerId(1), address(9093)), (BrokerId(2), address(9193))],
         listener: "CONTROLLER",
     }

@@ -23,7 +23,7 @@ const LAG_MAX: Duration = Duration::from_secs(4);
 
 pub struct History {
     /// Each line for Kafka, and of a look what was seen.
-    pub lines: Vec<(String, Option<String>)>,
+    pub lines: super::Script,
     /// Sent, and not answered.
     pub proposal: Option<IsrProposal>,
     partitions: Partitions,
