@@ -109,6 +109,8 @@ pub struct Seed {
     pub path: Option<PathBuf>,
     /// `Options::membership`.
     pub membership: Option<Membership>,
+    /// `Options::configs`, of which `config` has all but the quorum's.
+    pub properties: Vec<(String, String)>,
     /// For its randomness: another one at every start.
     pub random: u64,
 }
@@ -211,11 +213,11 @@ impl Host {
                 (AnyStorage::Files(storage), cpu_clock)
             }
         };
-        let (id, membership) = (options.id, options.membership);
+        let (id, membership, properties) = (options.id, options.membership, options.configs);
         let served = Served::start(listeners, move |address, door| {
             let random = std::hash::BuildHasher::hash_one(&std::hash::RandomState::new(), address);
             let address = address_of(address);
-            let seed = Seed { id, address, config, dir, path, membership, random };
+            let seed = Seed { id, address, config, dir, path, membership, properties, random };
             (make(seed), storage, attend(door, on_ready, on_recovery))
         });
         Ok(Self { served: served.map_err(CannotStart::Platform)?, storage_cpu })

@@ -8,27 +8,29 @@ use ottla_core::{
     node::{Node, NodeOptions, cluster::ClusterOptions},
 };
 
-use super::{Membership, Seed};
+use super::{Membership, Seed, properties::set_quorum};
 
 /// A producer sends ahead of its answers (`max.in.flight.requests.per.connection`), and raw clients further.
 const REQUESTS_IN_HAND_MAX: u32 = 16;
 
 pub(super) fn make(seed: Seed) -> impl Machine<Call = NodeCall, Answer = NodeAnswer> + 'static {
     let network = NetworkLimits { requests_in_hand_max: REQUESTS_IN_HAND_MAX, ..NetworkLimits::default() };
-    let Seed { id, address, config, dir, path, random, membership } = seed;
+    let Seed { id, address, config, dir, path, random, membership, properties } = seed;
     let log_dir = path.map(|path| path.display().to_string().into());
     let cluster_id = membership.as_ref().map(|membership| membership.cluster_id.clone());
-    let cluster = membership.and_then(|membership| cluster_options(id, membership));
+    let cluster = membership.and_then(|membership| cluster_options(id, membership, &properties));
     // Nobody looks at the trace of a host.
     let options = NodeOptions { id, config, dir, seed: random, network, trace_kept: 0, ..NodeOptions::new(address) };
     Node::new(NodeOptions { log_dir, cluster_id, cluster, ..options })
 }
 
-fn cluster_options(id: BrokerId, membership: Membership) -> Option<ClusterOptions> {
+fn cluster_options(id: BrokerId, membership: Membership, properties: &[(String, String)]) -> Option<ClusterOptions> {
     let Membership { peers, voters, is_broker, .. } = membership;
     let (_, own) = peers.iter().find(|(peer, _)| *peer == id)?.clone();
     let voters = peers.iter().filter(|(peer, _)| voters.contains(peer)).cloned().collect();
     let peers = peers.into_iter().collect();
     // A node has one place, which starts no life of it before the last one ended; in files its log dir is locked too.
-    Some(ClusterOptions { peers, is_broker, ids_are_locked: true, ..ClusterOptions::new(voters, own) })
+    let mut options = ClusterOptions { peers, is_broker, ids_are_locked: true, ..ClusterOptions::new(voters, own) };
+    set_quorum(&mut options, properties);
+    Some(options)
 }

@@ -1,6 +1,22 @@
 //! What a `server.properties` of Apache Kafka says, as far as this host goes by it.
 
-use ottla_core::config::{BrokerConfig, ConfigError};
+use std::{num::NonZeroU32, time::Duration};
+
+use ottla_core::{
+    config::{BrokerConfig, ConfigError},
+    node::cluster::ClusterOptions,
+};
+
+type SetInQuorum = fn(&mut ClusterOptions, u64);
+
+/// What a member of the quorum is started with. No client is told of these, and a broker on its own has no use for them.
+const QUORUM: [(&str, SetInQuorum); 5] = [
+    ("controller.quorum.election.backoff.max.ms", |of, ms| of.quorum.election_backoff_max = Duration::from_millis(ms)),
+    ("controller.quorum.election.timeout.ms", |of, ms| of.quorum.election_timeout = Duration::from_millis(ms)),
+    ("controller.quorum.fetch.timeout.ms", |of, ms| of.quorum.fetch_timeout = Duration::from_millis(ms)),
+    ("controller.quorum.request.timeout.ms", |of, ms| of.quorum.request_timeout = Duration::from_millis(ms)),
+    ("metadata.log.max.record.bytes.between.snapshots", |of, bytes| of.snapshot_bytes = bytes),
+];
 
 /// Kafka's names for a time in other units: the row that they stand for, and their milliseconds. The finest that is said counts.
 const COARSE: [(&str, &str, i64); 4] = [
@@ -66,10 +82,27 @@ pub fn broker_config(properties: &[(String, String)]) -> Result<BrokerConfig, Co
             Some(_) if value.trim().eq_ignore_ascii_case("true") => {}
             Some(name) => return Err(ConfigError::InvalidValue { name, why: "it is always true".to_owned() }),
             None if is_inert(name) || COARSE.iter().any(|(coarse, ..)| coarse == name) => {}
+            None if of_quorum(name, value)?.is_some() => {}
             None => config.set(name, value)?,
         }
     }
     Ok(config)
+}
+
+/// Sets what the properties say of the quorum. `broker_config` has refused those that cannot be.
+pub(super) fn set_quorum(options: &mut ClusterOptions, properties: &[(String, String)]) {
+    for (set, number) in properties.iter().filter_map(|(name, value)| of_quorum(name, value).ok()?) {
+        set(options, number);
+    }
+    // A leader that has nothing to say must not be taken for dead.
+    let quorum = &mut options.quorum;
+    quorum.fetch_wait = quorum.fetch_wait.min(quorum.fetch_timeout.min(quorum.request_timeout) / 4);
+}
+
+fn of_quorum(name: &str, value: &str) -> Result<Option<(SetInQuorum, u64)>, ConfigError> {
+    let Some((name, set)) = QUORUM.into_iter().find(|(known, _)| *known == name) else { return Ok(None) };
+    let why = |_| ConfigError::InvalidValue { name, why: format!("it is a number from 1 to {}", u32::MAX) };
+    Ok(Some((set, value.trim().parse::<NonZeroU32>().map_err(why)?.get().into())))
 }
 
 /// Whether it is taken, and changes nothing.
@@ -93,6 +126,16 @@ mod tests {
         assert_eq!(retention(&[("log.retention.minutes", "1"), ("log.retention.hours", "2")]), Some(60_000));
         assert_eq!(retention(&[("log.retention.ms", "5"), ("log.retention.minutes", "1")]), Some(5));
         assert_eq!(retention(&[("log.retention.hours", "-1")]), None);
+    }
+
+    #[test]
+    fn a_fetch_of_the_quorum_waits_for_less_than_its_time_out() {
+        let name = "controller.quorum.fetch.timeout.ms";
+        let mut options = ClusterOptions::new(Default::default(), crate::host::address_of(([127, 0, 0, 1], 1).into()));
+        set_quorum(&mut options, &[(name.to_owned(), "400".to_owned())]);
+        assert_eq!([options.quorum.fetch_timeout, options.quorum.fetch_wait], [400, 100].map(Duration::from_millis));
+        assert_eq!(of(&[(name, "400")]), Ok(BrokerConfig::default()));
+        assert_eq!(of(&[(name, "0")]).unwrap_err(), format!("{name}: it is a number from 1 to 4294967295"));
     }
 
     #[test]

@@ -9,23 +9,30 @@ mod nodes;
 
 use std::{
     fs,
+    net::SocketAddr,
     thread::sleep,
     time::{Duration, Instant},
 };
 
-use ottla_tests::asker::PATIENCE;
+use kafka_wire::{MetadataRequest, metadata_response::MetadataResponseTopic};
+use ottla_tests::{asker::PATIENCE, client::RawClient};
 
 use self::{
     clients::{Clients, TOPIC},
     nodes::{Nodes, OURS, THEIR_BROKER, THEIR_CONTROLLER},
 };
-use super::tool::Tool;
+use super::{
+    answers::{decoded, framed},
+    tool::Tool,
+};
 
+const METADATA: &str = "__cluster_metadata-0";
 const SEGMENT: &str = "00000000000000000000.log";
 
 #[test]
 fn our_nodes_and_those_of_apache_kafka_are_one_cluster() {
-    let mut nodes = Nodes::start();
+    let mut nodes = Nodes::found(u32::MAX);
+    nodes.start_theirs(&[THEIR_CONTROLLER, THEIR_BROKER]);
     let create = ["--create", "--topic", TOPIC, "--partitions", "3", "--replication-factor", "3"];
     Tool::Topics.said(nodes.address(THEIR_BROKER), &create);
     let mut clients = Clients::start(nodes.address(THEIR_BROKER));
@@ -55,6 +62,27 @@ fn our_nodes_and_those_of_apache_kafka_are_one_cluster() {
     assert!(leaders.contains(&THEIR_CONTROLLER) && !ends.contains(&THEIR_CONTROLLER), "{leaders:?}");
 }
 
+#[test]
+fn a_broker_of_apache_kafka_begins_with_a_snapshot_of_ours() {
+    let mut nodes = Nodes::found(2_000);
+    let create = ["--create", "--topic", TOPIC, "--partitions", "60", "--config", "retention.ms=12345"];
+    Tool::Topics.said(nodes.address(OURS[0]), &create);
+    nodes.start_theirs(&[THEIR_BROKER]);
+    let [ours, theirs] = [OURS[0], THEIR_BROKER].map(|id| topics_at(nodes.address(id)));
+    assert_eq!((theirs[0].partitions.len(), &theirs), (60, &ours));
+    assert!(!nodes.log_dir(THEIR_BROKER).join(METADATA).join(SEGMENT).exists(), "it has read the whole log");
+}
+
+/// As this very broker knows them: a tool would ask whichever it likes.
+fn topics_at(broker: SocketAddr) -> Vec<MetadataResponseTopic> {
+    let mut all = MetadataRequest::default();
+    all.topics = None;
+    let said = RawClient::connect(broker).and_then(|mut client| client.ask(&framed(("ottla-tests", 0), 12, &all)));
+    let mut topics = decoded::<MetadataRequest>(12, said.expect("it listens")).answer().expect("an answer").topics;
+    topics.iter_mut().for_each(|topic| topic.partitions.sort_by_key(|partition| partition.partition_index));
+    topics
+}
+
 /// It is refused until there is a controller, and replicas are in sync.
 fn elect_preferred(nodes: &Nodes) {
     let elect = || {
@@ -80,6 +108,6 @@ fn wait_until_replicas_are_the_same(nodes: &Nodes) {
 
 /// As Kafka's broker has observed it.
 fn metadata_log(nodes: &Nodes) -> String {
-    let log = nodes.log_dir(THEIR_BROKER).join("__cluster_metadata-0").join(SEGMENT);
+    let log = nodes.log_dir(THEIR_BROKER).join(METADATA).join(SEGMENT);
     Tool::DumpLog.run(&["--cluster-metadata-decoder", "--files", log.to_str().unwrap()]).expect_success()
 }

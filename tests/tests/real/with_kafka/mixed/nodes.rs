@@ -37,21 +37,26 @@ pub struct Nodes {
     /// By id: for clients, and for peers.
     ports: BTreeMap<usize, (u16, u16)>,
     dir: TempDir,
+    /// Of records between two snapshots of ours.
+    snapshot_bytes: u32,
 }
 
 impl Nodes {
     /// Ours found it: Kafka would turn on features that we lack.
-    pub fn start() -> Self {
-        let ports = (1..).zip(free_ports(4).into_iter().zip(free_ports(4))).collect();
-        let mut nodes =
-            Self { ours: BTreeMap::new(), theirs: BTreeMap::new(), ports, dir: tempfile::tempdir().unwrap() };
+    pub fn found(snapshot_bytes: u32) -> Self {
+        let (ports, dir) =
+            ((1..).zip(free_ports(4).into_iter().zip(free_ports(4))).collect(), tempfile::tempdir().unwrap());
+        let mut nodes = Self { ours: BTreeMap::new(), theirs: BTreeMap::new(), ports, dir, snapshot_bytes };
         OURS.map(|id| nodes.begin(id)).iter().for_each(wait_until_ready);
-        for (id, properties) in nodes.their_properties() {
-            let clients = (id == THEIR_BROKER).then(|| nodes.ports[&id].0);
-            let started = Apache::start_as(&[(id, properties)], clients.as_slice(), 3, FOR_SHORT);
-            nodes.theirs.insert(id, started.unwrap_or_else(|why| panic!("{why}")));
-        }
         nodes
+    }
+
+    pub fn start_theirs(&mut self, ids: &[usize]) {
+        for (id, properties) in self.their_properties().into_iter().filter(|(id, _)| ids.contains(id)) {
+            let clients = (id == THEIR_BROKER).then(|| self.ports[&id].0);
+            let started = Apache::start_as(&[(id, properties)], clients.as_slice(), 3, FOR_SHORT);
+            self.theirs.insert(id, started.unwrap_or_else(|why| panic!("{why}")));
+        }
     }
 
     pub fn address(&self, broker: usize) -> SocketAddr {
@@ -82,11 +87,13 @@ impl Nodes {
     fn begin(&mut self, id: usize) -> Receiver<Result<(), Fatal>> {
         let (peers, (ready, is_ready)) = (self.voters(), mpsc::channel());
         let voters = peers.iter().map(|(id, _)| *id).collect();
+        let mut configs = Vec::from(CONFIGS.map(|(name, value)| (name.to_owned(), value.to_owned())));
+        configs.push(("metadata.log.max.record.bytes.between.snapshots".to_owned(), self.snapshot_bytes.to_string()));
         let options = Options {
             id: BrokerId(id as i32),
             port: self.ports[&id].0,
             storage: StorageOption::Files(self.log_dir(id)),
-            configs: CONFIGS.map(|(name, value)| (name.to_owned(), value.to_owned())).into(),
+            configs,
             membership: Some(Membership { cluster_id: CLUSTER_ID.to_owned(), peers, voters, is_broker: true }),
         };
         let on_ready = Box::new(move |result| _ = ready.send(result));
