@@ -22,6 +22,11 @@ impl BatchLimits {
     pub fn any_time(decompressed_bytes_max: usize) -> Self {
         Self { decompressed_bytes_max, timestamp_min: Timestamp(i64::MIN), timestamp_max: Timestamp(i64::MAX) }
     }
+
+    /// -1 is a record without a timestamp, which no bound is about.
+    fn allows(&self, timestamp: Timestamp) -> bool {
+        timestamp == Timestamp::NONE || (self.timestamp_min..=self.timestamp_max).contains(&timestamp)
+    }
 }
 
 /// What the walk found out.
@@ -78,29 +83,28 @@ fn walk(header: &BatchHeader, records: &[u8], limits: &BatchLimits) -> Result<Ch
         keyless: None,
     };
     let mut reader = Reader::new(records);
-    let mut parts = 0;
+    let (mut headers, mut delta_before) = (0, None);
     for index in 0..header.record_count {
-        let (head, has_key, headers) = walk_record(&mut reader).ok_or(BatchError::Record(index))?;
-        parts += 1 + headers;
+        let (head, has_key, its_headers) = walk_record(&mut reader).ok_or(BatchError::Record(index))?;
+        headers += its_headers;
         if head.offset_delta != index {
             return Err(BatchError::Offsets);
         }
-        let timestamp = header.base_timestamp.0.checked_add(head.timestamp_delta).map(Timestamp);
-        let timestamp = timestamp.ok_or(BatchError::Timestamp(index))?;
-        // -1 is a record without a timestamp, which no bound is about.
-        let is_in_bounds = (limits.timestamp_min..=limits.timestamp_max).contains(&timestamp);
-        if timestamp != Timestamp::NONE && !is_in_bounds {
-            return Err(BatchError::Timestamp(index));
-        }
-        if timestamp > checked.max_timestamp {
-            (checked.max_timestamp, checked.max_timestamp_offset_delta) = (timestamp, i64::from(index));
+        // Where records come fast, most have the millisecond of the one before.
+        if delta_before != Some(head.timestamp_delta) {
+            delta_before = Some(head.timestamp_delta);
+            let timestamp = header.base_timestamp.0.checked_add(head.timestamp_delta).map(Timestamp);
+            let timestamp = timestamp.filter(|at| limits.allows(*at)).ok_or(BatchError::Timestamp(index))?;
+            if timestamp > checked.max_timestamp {
+                (checked.max_timestamp, checked.max_timestamp_offset_delta) = (timestamp, i64::from(index));
+            }
         }
         if !has_key {
             checked.keyless.get_or_insert(index);
         }
     }
     match reader.rest().is_empty() {
-        true if parts > PARTS_MAX => Err(BatchError::TooLarge),
+        true if header.record_count as usize + headers > PARTS_MAX => Err(BatchError::TooLarge),
         true => Ok(checked),
         false => Err(BatchError::Count),
     }

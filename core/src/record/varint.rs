@@ -44,13 +44,16 @@ impl<'a> Reader<'a> {
         Some((bits & 1 == 0).then_some((bits >> 1) as usize))
     }
 
-    /// At most `width` bits, seven of each byte. Nearly all numbers of a record have one byte or two.
+    /// At most `width` bits, seven of each byte. Nearly all numbers of a record have three bytes at most.
     #[inline(always)]
     fn take_bits(&mut self, width: u32) -> Option<u64> {
         let bits;
         (bits, self.rest) = match *self.rest {
             [only @ ..0x80, ref rest @ ..] => (u64::from(only), rest),
             [low, high @ ..0x80, ref rest @ ..] => (u64::from(low & 0x7f) | u64::from(high) << 7, rest),
+            [low, middle, high @ ..0x80, ref rest @ ..] => {
+                (u64::from(low & 0x7f) | u64::from(middle & 0x7f) << 7 | u64::from(high) << 14, rest)
+            }
             _ => split_bits(self.rest, width)?,
         };
         Some(bits)
@@ -109,9 +112,8 @@ mod tests {
 
     #[test]
     fn numbers_read_back_in_as_many_bytes_as_foretold() {
-        for number in
-            [0, -1, 1, 63, 64, -64, -65, 8191, 8192, i64::from(i32::MAX), i64::from(i32::MIN), i64::MAX, i64::MIN]
-        {
+        // Either side of each length, and of each width.
+        for number in (0..64).flat_map(|bit| [i64::MAX >> bit, (i64::MAX >> bit).wrapping_add(1), i64::MIN >> bit]) {
             let mut bytes = Vec::new();
             put(&mut bytes, number);
             assert_eq!(bytes.len(), size(number), "{number}");
