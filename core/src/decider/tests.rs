@@ -1,6 +1,7 @@
 use proptest::prelude::*;
 
 use super::*;
+use crate::sorted::sort;
 
 /// Every record with its offset, as it was applied.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -170,7 +171,7 @@ proptest! {
         prop_assert_eq!(&decider.committed().0, &log);
         prop_assert!(answered.is_sorted(), "in their order");
         answered.extend(lost);
-        answered.sort_unstable();
+        sort(&mut answered);
         prop_assert_eq!(answered, (0..asked).collect::<Vec<_>>());
     }
 }

@@ -2,7 +2,7 @@
 //!
 //! Differs from Kafka: who stood in an epoch and then followed its leader follows after a restart, too; Kafka's stands again.
 
-use crate::sorted::{SortedMap, SortedSet};
+use std::cmp::Reverse;
 
 use super::{
     Act, ElectionState, Quorum, Scene, Standing,
@@ -10,6 +10,7 @@ use super::{
 };
 use crate::{
     ids::{BrokerId, LeaderEpoch},
+    sorted::{SortedMap, SortedSet, sort_by_key},
     time::Instant,
 };
 
@@ -125,15 +126,11 @@ impl Quorum {
 
     /// Stops leading. The epoch stays its own: nobody else may lead in it.
     pub(super) fn enter_resigned(&mut self, scene: &mut Scene<'_>) {
-        let unaware = self.voters.ids().filter(|id| *id != self.me.id).collect();
-        let mut successors: Vec<BrokerId> = Vec::new();
-        let end_of = |id: &BrokerId| match &self.role {
-            Role::Leader(leader) => leader.progress.get(id)?.log_end(),
-            _ => None,
-        };
-        // Those who have most come first. Not by `sort`, each use of which adds kilobytes to the page's module (decision 12).
-        for id in self.voters.ids().filter(|id| *id != self.me.id) {
-            successors.insert(successors.partition_point(|before| end_of(before) >= end_of(&id)), id);
+        let mut successors: Vec<BrokerId> = self.voters.ids().filter(|id| *id != self.me.id).collect();
+        let unaware = successors.iter().copied().collect();
+        // Those who have most come first.
+        if let Role::Leader(leader) = &self.role {
+            sort_by_key(&mut successors, |id| Reverse(leader.progress.get(id).and_then(Progress::log_end)));
         }
         let election_at = self.draw_election_at(scene);
         let state = self.state;

@@ -9,6 +9,7 @@ use super::{
 use crate::{
     error::ErrorCode,
     ids::{BrokerId, LeaderEpoch, Offset, RequestId},
+    sorted::sort_by,
 };
 
 impl Quorum {
@@ -46,7 +47,7 @@ impl Quorum {
         let patience = self.quorum_patience();
         let Role::Leader(leader) = &mut self.role else { return };
         let mut heard: Vec<_> = leader.progress.values().filter_map(|progress| progress.heard_at).collect();
-        heard.sort_unstable_by(|one, other| other.cmp(one));
+        sort_by(&mut heard, |one, other| other.cmp(one));
         let heard_at = if needed == 0 { Some(scene.now) } else { heard.get(needed - 1).copied() };
         match heard_at.map(|at| at + patience).filter(|until| *until > scene.now) {
             Some(until) => leader.quorum_until = until,

@@ -27,6 +27,7 @@ use super::{
 use crate::{
     client::{CallId, ClientAnswer, ClientCall, ClientError, Question},
     effect::Input,
+    sorted::sort_by_key,
     time::Instant,
 };
 
@@ -62,7 +63,7 @@ impl Director {
         let mut timed: Vec<Line> =
             said.chain(faults.map(|(at, fault)| Line::at(at, vec![Command::Fault(fault)]))).collect();
         // What was said stands before what was drawn for the same moment, as in a text with all of them written out.
-        timed.sort_by_key(|line| line.at);
+        sort_by_key(&mut timed, |line| line.at);
         let mut director = Self { timed: timed.into(), demand: Demand::of(&scenario.script), ..Self::default() };
         let follow = scenario.script.iter().filter(|line| line.at.is_none());
         let commands: Vec<Command> = follow.flat_map(|line| line.commands.iter().cloned()).collect();

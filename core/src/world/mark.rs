@@ -134,6 +134,7 @@ fn of_error(error: ErrorCode) -> Option<&'static str> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::sorted::sort;
 
     #[test]
     fn what_words_say_is_among_the_marks() {
@@ -146,7 +147,7 @@ mod tests {
     #[test]
     fn no_mark_stands_twice() {
         let mut marks = MARKS.to_vec();
-        marks.sort_unstable();
+        sort(&mut marks);
         marks.dedup();
         assert_eq!(marks.len(), MARKS.len());
     }

@@ -11,7 +11,10 @@ use std::sync::Arc;
 
 pub use self::subscriber::Subscriber;
 use super::partition::NamedPartition;
-use crate::{config::consumer::Assignor, sorted::SortedMap};
+use crate::{
+    config::consumer::Assignor,
+    sorted::{SortedMap, sort_by_key},
+};
 
 /// Partitions of each topic that there is.
 pub type Topics = SortedMap<Arc<str>, u32>;
@@ -46,7 +49,7 @@ impl Assignor {
 /// (`AbstractPartitionAssignor.MemberInfo`).
 fn in_order(subscribers: &[Subscriber]) -> Vec<usize> {
     let mut order: Vec<usize> = (0..subscribers.len()).collect();
-    order.sort_by_key(|index| {
+    sort_by_key(&mut order, |index| {
         let Subscriber { id, instance, .. } = &subscribers[*index];
         (instance.is_none(), instance.as_ref().unwrap_or(id))
     });

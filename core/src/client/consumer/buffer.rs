@@ -11,7 +11,7 @@ use crate::{
     config::consumer::IsolationLevel,
     ids::*,
     record::{Batch, Record, Records},
-    sorted::SortedSet,
+    sorted::{SortedSet, sort},
 };
 
 /// A batch decompresses to no more.
@@ -33,7 +33,7 @@ pub(super) struct Buffer {
 
 impl Buffer {
     pub fn new(batches: Vec<Batch>, isolation: IsolationLevel, mut aborted: Vec<(Offset, ProducerId)>) -> Self {
-        aborted.sort_unstable();
+        sort(&mut aborted);
         Self { batches: batches.into(), current: None, isolation, aborted: aborted.into(), aborting: SortedSet::new() }
     }
 

@@ -9,7 +9,7 @@ use super::{Settings, serializer::Serialized, unanswered::Ticket};
 use crate::{
     client::{ClientError, turn::Turn},
     ids::PartitionIndex,
-    sorted::SortedMap,
+    sorted::{SortedMap, sort},
     time::Instant,
 };
 
@@ -83,7 +83,7 @@ impl Arrivals {
     pub fn in_order(&self) -> Vec<ArrivalsOf> {
         let first = |queue: &Queue| queue.records.front().map_or(0, |arrival| arrival.number);
         let mut order: Vec<_> = self.queues.iter().map(|(of, queue)| (first(queue), of.clone())).collect();
-        order.sort();
+        sort(&mut order);
         order.into_iter().map(|(_, of)| of).collect()
     }
 

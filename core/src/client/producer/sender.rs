@@ -25,6 +25,7 @@ use crate::{
     effect::{Address, Frame},
     error::ErrorCode,
     ids::{LeaderEpoch, PartitionIndex, TopicId},
+    sorted::sort_by,
     time,
     wire::{
         Api,
@@ -78,7 +79,7 @@ impl Producer {
             return;
         }
         let mut next = self.next_batches(turn, metadata);
-        next.sort_by(|one, other| (&one.address, one.number).cmp(&(&other.address, other.number)));
+        sort_by(&mut next, |one, other| (&one.address, one.number).cmp(&(&other.address, other.number)));
         for to_broker in next.chunk_by(|one, other| one.address == other.address) {
             if to_broker.iter().any(|next| next.is_ready)
                 && let Some(connection) = links.ready(turn, &to_broker[0].address, Lane::Produce)

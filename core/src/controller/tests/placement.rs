@@ -1,5 +1,7 @@
 use super::*;
-use crate::{controller::placement::place, decider::Decided, record::internal::metadata::RegisterBrokerRecord};
+use crate::{
+    controller::placement::place, decider::Decided, record::internal::metadata::RegisterBrokerRecord, sorted::sort,
+};
 
 /// Brokers from 1 on, each with its rack; an upper-case rack's broker is fenced.
 fn brokers(racks: &[&str]) -> Image {
@@ -38,7 +40,7 @@ fn each_replica_is_in_a_rack_of_its_own_as_long_as_there_are_racks() {
         let placed = place(&brokers(&racks), &mut Rng::new(seed), 60, 3).unwrap();
         for replicas in &placed {
             let mut own: Vec<_> = replicas.iter().map(|id| racks[id.0 as usize - 1]).collect();
-            own.sort_unstable();
+            sort(&mut own);
             assert_eq!(own, ["a", "b", "c"], "seed {seed}");
         }
         assert_eq!(counts(&placed, 6), [30; 6], "seed {seed}");

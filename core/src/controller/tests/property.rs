@@ -4,7 +4,7 @@
 use proptest::prelude::*;
 
 use super::*;
-use crate::decider::Decided;
+use crate::{decider::Decided, sorted::sort};
 
 #[derive(Clone, Debug)]
 enum Ask {
@@ -190,7 +190,7 @@ fn check_partitions(image: &Image) {
             assert!(image.is_active(leader), "who leads is there: {id:?} {partition:?}");
         }
         let mut replicas = partition.replicas.clone();
-        replicas.sort_unstable();
+        sort(&mut replicas);
         replicas.dedup();
         assert_eq!(replicas.len(), partition.replicas.len(), "each replica once");
         assert_eq!(partition.directories.len(), partition.replicas.len());

@@ -1,6 +1,7 @@
 //! Small histories: each anomaly in one of its own, and what looks like one and is none.
 
 use super::*;
+use crate::sorted::sort;
 
 const KEY: Key = Key { topic: 0, partition: 0 };
 
@@ -33,7 +34,7 @@ fn read(start: Offset, records: &[(Offset, u64)]) -> Operation {
 fn codes(history: &History) -> Vec<&'static str> {
     let mut codes: Vec<_> =
         history.check(|_| false, |_| None, |_, _, _| false).into_iter().map(|anomaly| anomaly.code).collect();
-    codes.sort_unstable();
+    sort(&mut codes);
     codes.dedup();
     codes
 }

@@ -1,5 +1,5 @@
 use super::*;
-use crate::{broker::tests::TestBroker, wire::Api};
+use crate::{broker::tests::TestBroker, sorted::sort, wire::Api};
 
 fn asked(version: i16, types: &[i8]) -> (i16, Vec<(i8, String)>) {
     let mut broker = TestBroker::new();
@@ -12,7 +12,7 @@ fn asked(version: i16, types: &[i8]) -> (i16, Vec<(i8, String)>) {
     let response: ListConfigResourcesResponse = asked.answer();
     let told = response.config_resources.iter();
     let mut told: Vec<_> = told.map(|told| (told.resource_type, told.resource_name.to_string())).collect();
-    told.sort();
+    sort(&mut told);
     (response.error_code, told)
 }
 

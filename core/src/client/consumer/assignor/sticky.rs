@@ -11,7 +11,10 @@ mod uneven;
 
 use self::partitions::{Number, Partitions};
 use super::{Assigned, Subscriber, Topics, subscriber::Kept};
-use crate::{client::consumer::NamedPartition, sorted::SortedSet};
+use crate::{
+    client::consumer::NamedPartition,
+    sorted::{SortedSet, sort_by_key},
+};
 
 /// Of members whose clients do not say in which they got what they have.
 const NO_GENERATION: i32 = -1;
@@ -20,7 +23,7 @@ pub(super) fn assign(topics: &Topics, subscribers: &[Subscriber], is_cooperative
     let partitions = Partitions::new(topics);
     // Members are numbers here, in the order of their ids.
     let mut order: Vec<usize> = (0..subscribers.len()).collect();
-    order.sort_by_key(|index| &subscribers[*index].id);
+    sort_by_key(&mut order, |index| &subscribers[*index].id);
     let members: Vec<&Subscriber> = order.iter().map(|index| &subscribers[*index]).collect();
     let said: Vec<Said> = members.iter().map(|member| said(member, is_cooperative)).collect();
     let turns = java::order(subscribers).into_iter();

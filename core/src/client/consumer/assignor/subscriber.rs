@@ -9,7 +9,7 @@ use crate::{
     config::consumer::Assignor,
     ids::PartitionIndex,
     record::internal::{offsets::embedded::*, reader::Reader},
-    sorted::SortedMap,
+    sorted::{SortedMap, sort},
 };
 
 /// A member, as whoever leads knows it.
@@ -43,7 +43,7 @@ impl Subscriber {
     /// What the leader is told of it.
     pub fn write(&self) -> Bytes {
         let mut topics = self.topics.clone();
-        topics.sort_unstable();
+        sort(&mut topics);
         let (user_data, owned) = (self.user_data.clone(), by_topic(&self.owned));
         Subscription { topics, user_data, owned, generation: self.generation, rack: None }.encode()
     }
@@ -71,7 +71,7 @@ fn by_topic(partitions: &[NamedPartition]) -> ByTopic {
     for of in partitions {
         topics.entry(Arc::clone(&of.topic)).or_default().push(of.partition);
     }
-    topics.values_mut().for_each(|partitions| partitions.sort_unstable());
+    topics.values_mut().for_each(|partitions| sort(partitions));
     topics.into_iter().collect()
 }
 

@@ -4,13 +4,17 @@
 use std::sync::Arc;
 
 use super::{Subscriber, Subscribers, Targets};
-use crate::{coordinator::MemberId, ids::*, sorted::SortedMap};
+use crate::{
+    coordinator::MemberId,
+    ids::*,
+    sorted::{SortedMap, sort_by_key},
+};
 
 pub(super) fn assign(members: &Subscribers, topics: &SortedMap<TopicId, i32>) -> Targets {
     let mut targets: Targets = members.keys().map(|id| (Arc::clone(id), Default::default())).collect();
     // Static members come in the order of their instances, whatever they are called this time.
     let mut ordered: Vec<(&MemberId, &Subscriber)> = members.iter().collect();
-    ordered.sort_by_key(|(id, member)| (member.instance.is_none(), member.instance.clone(), Arc::clone(id)));
+    sort_by_key(&mut ordered, |(id, member)| (member.instance.is_none(), member.instance.clone(), Arc::clone(id)));
     for (&topic, &partitions) in topics {
         let takers = ordered.iter().filter(|(_, member)| member.topics.contains(&topic));
         let takers: Vec<&MemberId> = takers.map(|(id, _)| *id).collect();

@@ -28,6 +28,7 @@ use crate::{
         offsets::{embedded::*, *},
         reader::Reader,
     },
+    sorted::sort,
     time,
 };
 
@@ -168,7 +169,7 @@ impl ConsumerMember {
 /// What a subscription says of a member.
 pub(super) fn subscribed(said: Subscription, classic: ClassicMemberMetadata) -> ConsumerGroupMemberMetadataValue {
     let mut topics = said.topics;
-    topics.sort_unstable();
+    sort(&mut topics);
     topics.dedup();
     ConsumerGroupMemberMetadataValue {
         rack_id: said.rack,

@@ -12,7 +12,7 @@ use crate::{
     ids::*,
     pattern::Pattern,
     record::internal::{OffsetsRecord, offsets::ConsumerGroupMemberMetadataValue},
-    sorted::{SortedMap, SortedSet},
+    sorted::{SortedMap, SortedSet, sort},
 };
 
 /// What a ConsumerGroupHeartbeat says. What is `None` is as it was.
@@ -185,7 +185,7 @@ fn check_epoch(member: &ConsumerMember, said: i32, owned: Option<&Assigned>) -> 
 
 fn updated(before: &ConsumerGroupMemberMetadataValue, beating: &Beating) -> ConsumerGroupMemberMetadataValue {
     let mut topics = beating.topics.clone().unwrap_or_else(|| before.subscribed_topic_names.clone());
-    topics.sort_unstable();
+    sort(&mut topics);
     topics.dedup();
     let regex = beating.regex.clone().or_else(|| before.subscribed_topic_regex.clone());
     ConsumerGroupMemberMetadataValue {

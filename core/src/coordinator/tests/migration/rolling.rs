@@ -3,7 +3,7 @@
 use proptest::{prop_assert, prop_assert_eq, proptest};
 
 use super::*;
-use crate::coordinator::group::classic::Leaving;
+use crate::{coordinator::group::classic::Leaving, sorted::sort};
 
 /// A consumer that keeps to whichever protocol it speaks. Its requests have its index.
 #[derive(Clone, Debug, Default)]
@@ -127,7 +127,7 @@ proptest! {
                 clients.get_mut(index as usize).into_iter().for_each(|client| client.on_told(told.clone()));
             }
             let mut read: Vec<_> = clients.iter().flat_map(|client| client.owned.clone()).collect();
-            read.sort_unstable();
+            sort(&mut read);
             prop_assert!(read.windows(2).all(|two| two[0] != two[1]), "G1 in step {step}: {clients:?}");
             prop_assert!(step < 199 || read == [0, 1], "L7: {clients:?}");
         }

@@ -6,7 +6,7 @@ use super::{
     Claims,
     partitions::{Number, Partitions},
 };
-use crate::sorted::{SortedMap, SortedSet};
+use crate::sorted::{SortedMap, SortedSet, sort, sort_by_key};
 
 struct Even<'a> {
     claims: &'a Claims,
@@ -44,8 +44,8 @@ pub(super) fn assign(
     };
     turns.iter().for_each(|member| even.keep(partitions, *member));
     let kept: SortedSet<Number> = even.shares.iter().flatten().copied().collect();
-    even.hungry.sort_unstable();
-    even.content.make_contiguous().sort_unstable();
+    sort(&mut even.hungry);
+    sort(even.content.make_contiguous());
     even.hand_out((0..partitions.len()).filter(|partition| !kept.contains(partition)));
     (even.shares, even.moving)
 }
@@ -57,8 +57,9 @@ impl Even<'_> {
         let mut owned = claims.owned[member].clone();
         owned.retain(|partition| !claims.disputed.contains(partition));
         // By number within their topics first, so that those of each topic are spread.
-        owned
-            .sort_by_key(|partition| (partition - partitions.of_topic(partitions.topic(*partition)).start, *partition));
+        sort_by_key(&mut owned, |partition| {
+            (partition - partitions.of_topic(partitions.topic(*partition)).start, *partition)
+        });
         let may_have_more = self.larger < self.larger_max;
         if owned.len() < self.share_min {
             self.hungry.push(member);

@@ -1,12 +1,12 @@
 //! The order in which Java's hash tables give out what is in them. Where several assignments are as good, the Java client's
 //! is the one that comes of it.
 
-use crate::client::consumer::assignor::Subscriber;
+use crate::{client::consumer::assignor::Subscriber, sorted::sort_by_key};
 
 /// Members by their place.
 pub(super) fn order(members: &[Subscriber]) -> Vec<usize> {
     let mut order: Vec<usize> = (0..members.len()).collect();
-    order.sort_by_key(|member| bucket(hash(&members[*member].id), members.len()));
+    sort_by_key(&mut order, |member| bucket(hash(&members[*member].id), members.len()));
     order
 }
 

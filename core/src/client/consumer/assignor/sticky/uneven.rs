@@ -6,7 +6,10 @@ use super::{
     movements::Movements,
     partitions::{Number, Partitions},
 };
-use crate::{client::consumer::assignor::Subscriber, sorted::SortedSet};
+use crate::{
+    client::consumer::assignor::Subscriber,
+    sorted::{SortedSet, sort_by_key},
+};
 
 struct Uneven<'a> {
     partitions: &'a Partitions,
@@ -76,7 +79,7 @@ impl Uneven<'_> {
         self.movable = self.sizes.iter().enumerate().map(|(member, size)| (*size, member)).collect();
         // Those that fewest read come first.
         let mut all: Vec<Number> = (0..self.partitions.len()).collect();
-        all.sort_by_key(|partition| (self.readers_of(*partition).len(), *partition));
+        sort_by_key(&mut all, |partition| (self.readers_of(*partition).len(), *partition));
         let mut new: Vec<Number> = all.iter().copied().filter(|partition| self.owner[*partition].is_none()).collect();
         for partition in &new {
             if let Some(member) = self.first_reader(*partition) {
