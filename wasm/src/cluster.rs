@@ -27,7 +27,6 @@ use std::{
     rc::Rc,
 };
 
-use futures::future::join_all;
 use js_sys::Promise;
 use ottla_core::{effect::Address, ids::BrokerId};
 use ottla_js::error::Refusal;
@@ -48,6 +47,7 @@ use crate::{
     client::PageClient,
     lock::WebLock,
     storage::PageStorage,
+    together,
     world::World,
 };
 use home::{Home, client_address};
@@ -129,7 +129,7 @@ impl Cluster {
             }
             Rc::new(seat)
         });
-        let seats = join_all(starting).await;
+        let seats = together::all(starting).await;
         check_enough(&seats)?;
         home.cluster_id = seats.iter().find_map(|seat| seat.cluster_id()).ok_or_else(Refusal::closed)?;
         let client = PageClient::start(&home.world, seats.iter().map(|seat| client_address(seat.id)).collect());
@@ -144,9 +144,9 @@ impl Cluster {
             links: RefCell::default(),
         };
         let cluster = Self(Rc::new(inner));
-        join_all(seats.iter().map(|seat| cluster.serve(seat))).await;
+        together::all(seats.iter().map(|seat| cluster.serve(seat))).await;
         check_enough(&seats)?;
-        join_all(seats.iter().map(|seat| seat.ask(Question::Settled))).await;
+        together::all(seats.iter().map(|seat| seat.ask(Question::Settled))).await;
         // Last, since the brokers need room to start; and before anybody may write, who could take it.
         if let Some(reserve) = &cluster.0.reserve {
             reserve.make(&seats).await;
@@ -185,7 +185,7 @@ impl Cluster {
     /// A clean shutdown. The lock is let go of once it is over.
     pub async fn stop(&self) {
         let seats = self.0.seats().unwrap_or_default();
-        join_all(seats.iter().map(|seat| seat.ask(Question::Stop { with_all: true }))).await;
+        together::all(seats.iter().map(|seat| seat.ask(Question::Stop { with_all: true }))).await;
         self.kill();
     }
 
@@ -222,7 +222,7 @@ impl Cluster {
     /// Where each broker keeps its log dir, to be read. `None`: it is lost, and the others have what it had.
     pub(crate) async fn storages(&self) -> Result<Vec<Option<PageStorage>>, Refusal> {
         let seats = self.0.seats()?;
-        door::most_of(join_all(seats.iter().map(|seat| self.0.home.storage(seat))).await)
+        door::most_of(together::all(seats.iter().map(|seat| self.0.home.storage(seat))).await)
     }
 }
 

@@ -2,7 +2,6 @@
 
 use std::{future::poll_fn, pin::Pin, rc::Rc};
 
-use futures::future::try_join_all;
 use js_sys::{Promise, Uint8Array};
 use ottla_core::effect::{Outcome, StorageError, StorageErrorKind};
 use ottla_js::value::to_js;
@@ -17,6 +16,7 @@ use crate::{
     cluster::{Cluster, Listener, Told},
     idb::Piece,
     storage::PageStorage,
+    together,
 };
 
 /// Bytes that were sent and that the broker has not read: with more, the connection is closed.
@@ -108,7 +108,7 @@ impl Cluster {
             });
             snapshot.await
         };
-        try_join_all(self.storages().await?.into_iter().zip(1..).map(snapshot)).await?;
+        together::try_all(self.storages().await?.into_iter().zip(1..).map(snapshot)).await?;
         Ok(JsValue::UNDEFINED)
     }
 }

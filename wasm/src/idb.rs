@@ -22,11 +22,7 @@ use std::{
 };
 
 use bytes::Bytes;
-use futures::{
-    FutureExt,
-    channel::oneshot,
-    future::{Shared, join_all},
-};
+use futures::{FutureExt, channel::oneshot, future::Shared};
 use gloo_timers::future::sleep;
 use ottla_core::{
     effect::{Entry, FileName, Outcome, StorageError, StorageErrorKind, WriteOp},
@@ -37,6 +33,7 @@ use wasm_bindgen_futures::spawn_local;
 use web_sys::DomException;
 
 use self::{directory::Directory, open::Database};
+use crate::together;
 
 pub use self::{rest::REST, snapshot::Piece};
 
@@ -93,7 +90,7 @@ impl IdbStorage {
         names: &[String],
         durability: Durability,
     ) -> Result<Vec<Result<Self, StorageError>>, StorageError> {
-        let open = || join_all(names.iter().map(|name| Self::open_as_it_is(name, durability, true)));
+        let open = || together::all(names.iter().map(|name| Self::open_as_it_is(name, durability, true)));
         let opened = open().await;
         if !opened.iter().flatten().any(Self::is_unfinished) {
             return Ok(opened);

@@ -3,7 +3,6 @@
 use std::cell::RefCell;
 
 use bytes::Bytes;
-use futures::future::try_join_all;
 use ottla_core::{
     effect::{FileName, StorageErrorKind, WriteOp},
     host::{Storage, check_name},
@@ -15,6 +14,7 @@ use crate::{
     cluster::{SIZES, StartOptions, all_database_names, database_names, delete_all, lock},
     idb::{Durability, IdbStorage},
     lock::WebLock,
+    together,
 };
 
 /// Bytes that are committed at once.
@@ -75,7 +75,7 @@ impl Import {
         }
         delete_all(&before).await.map_err(Refusal::of_opening)?;
         let databases = database_names(name, brokers);
-        let storages = try_join_all(databases.iter().map(|name| IdbStorage::begin_filling(name))).await;
+        let storages = together::try_all(databases.iter().map(|name| IdbStorage::begin_filling(name))).await;
         let storages = storages.map_err(Refusal::of_opening)?;
         Ok(Self { storages, name: name.to_owned(), state: RefCell::default(), lock: RefCell::new(Some(lock)) })
     }

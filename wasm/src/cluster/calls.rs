@@ -4,7 +4,6 @@
 
 use std::time::Duration;
 
-use futures::future::join_all;
 use gloo_timers::future::sleep;
 use ottla_core::{
     client::{
@@ -19,7 +18,7 @@ use wasm_bindgen::JsValue;
 use web_sys::AbortSignal;
 
 use super::{Cluster, Told, reserve::Reserve};
-use crate::convert;
+use crate::{convert, together};
 
 /// Between two looks at what brokers know, and how many there are.
 const LOOK: Duration = Duration::from_millis(10);
@@ -115,7 +114,7 @@ impl Cluster {
         for _ in 0..LOOKS_MAX {
             let seats = self.0.seats().unwrap_or_default();
             let running = seats.iter().filter(|seat| seat.is_awake());
-            let ends = join_all(running.map(|seat| async { seat.figures().await.metadata_end })).await;
+            let ends = together::all(running.map(|seat| async { seat.figures().await.metadata_end })).await;
             let target = *target.get_or_insert(ends.iter().copied().max().unwrap_or_default());
             if ends.iter().all(|end| *end >= target) {
                 return;

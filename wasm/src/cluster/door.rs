@@ -2,7 +2,6 @@
 
 use std::time::Duration;
 
-use futures::future::{join_all, try_join_all};
 use ottla_core::{
     effect::{StorageError, StorageErrorKind},
     host::{MemoryStorage, Storage},
@@ -17,6 +16,7 @@ use crate::{
     idb::{Durability, IdbStorage},
     lock::WebLock,
     storage::{PageStorage, fill, in_memory},
+    together,
 };
 
 /// How long a page that was just reloaded may need to let go of its lock.
@@ -97,18 +97,18 @@ pub async fn size_of(name: &str) -> Result<Option<u16>, Refusal> {
 }
 
 async fn open_all(databases: &[String], durability: Durability) -> Result<Vec<Result<PageStorage, Refusal>>, Refusal> {
-    try_join_all(databases.iter().map(|database| let_go(database))).await?;
+    together::try_all(databases.iter().map(|database| let_go(database))).await?;
     let opened = IdbStorage::open_all(databases, durability).await.map_err(Refusal::of_opening)?;
     Ok(opened.into_iter().map(|opened| opened.map(PageStorage::Idb).map_err(Refusal::of_opening)).collect())
 }
 
 pub async fn delete_all(databases: &[String]) -> Result<(), StorageError> {
-    join_all(databases.iter().map(|name| IdbStorage::delete(name))).await.into_iter().collect()
+    together::all(databases.iter().map(|name| IdbStorage::delete(name))).await.into_iter().collect()
 }
 
 /// Fills them as one: before the last is finished, none counts.
 async fn fill_all(databases: &[String], sources: &[MemoryStorage]) -> Result<(), StorageError> {
-    let targets = try_join_all(databases.iter().map(|name| IdbStorage::begin_filling(name))).await?;
+    let targets = together::try_all(databases.iter().map(|name| IdbStorage::begin_filling(name))).await?;
     for (target, source) in targets.iter().zip(sources) {
         fill(target, source).await?;
     }
@@ -127,12 +127,12 @@ async fn snapshot(options: &StartOptions) -> Result<Vec<MemoryStorage>, Refusal>
     let brokers = options.check_size(size_of(name).await?.ok_or_else(missing)?)?;
     let databases = database_names(name, brokers);
     let sources = databases.iter().map(|name| IdbStorage::open_existing(name, Durability::Relaxed));
-    let sources = most_of(join_all(sources).await)?;
+    let sources = most_of(together::all(sources).await)?;
     let read = async |source: Option<IdbStorage>| match source {
         Some(source) => in_memory(&source).await,
         None => Ok(MemoryStorage::default()),
     };
-    try_join_all(sources.into_iter().map(read)).await.map_err(Refusal::of_opening)
+    together::try_all(sources.into_iter().map(read)).await.map_err(Refusal::of_opening)
 }
 
 /// The storage of every broker, of which fewer than half may be lost.

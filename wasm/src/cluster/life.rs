@@ -6,11 +6,7 @@
 
 use std::rc::{Rc, Weak};
 
-use futures::{
-    channel::oneshot,
-    future::{join_all, try_join_all},
-    lock::MutexGuard,
-};
+use futures::{channel::oneshot, lock::MutexGuard};
 use ottla_core::{effect::StorageErrorKind, ids::BrokerId};
 use ottla_js::error::Refusal;
 use wasm_bindgen_futures::spawn_local;
@@ -19,6 +15,7 @@ use super::{Cluster, Inner, Progress, Told, seat::Seat};
 use crate::{
     broker::{Question, Troubles},
     idb::IdbStorage,
+    together,
 };
 
 /// A dir that goes offline again so soon is left to the page: milliseconds.
@@ -58,7 +55,7 @@ impl Cluster {
             spawn_local(async move { _ = tell.send(cluster.reopen_seat(&seat).await) });
             async { told.await.map_err(|oneshot::Canceled| Refusal::closed())? }
         });
-        try_join_all(reopened).await.map(|_| ())
+        together::try_all(reopened).await.map(|_| ())
     }
 
     async fn reopen_seat(&self, seat: &Rc<Seat>) -> Result<(), Refusal> {
@@ -132,7 +129,7 @@ impl Cluster {
             let database = self.0.home.database(other.id);
             other.is_lost.get() || other.memory.is_none() && matches!(IdbStorage::is_there(&database).await, Ok(false))
         };
-        let lost = join_all(seats.iter().map(is_lost)).await.into_iter().filter(|is_lost| *is_lost).count();
+        let lost = together::all(seats.iter().map(is_lost)).await.into_iter().filter(|is_lost| *is_lost).count();
         // Each broker finds out for itself. The cluster has one end.
         if lost * 2 > seats.len() && self.0.gone.replace(Some(why.clone())).is_none() {
             self.0.home.listener.on_gone(&why);

@@ -6,13 +6,12 @@
 
 use std::{rc::Rc, time::Duration};
 
-use futures::future::join_all;
 use gloo_timers::future::sleep;
 use ottla_core::{effect::WriteOp, host::Storage, log::layout};
 use ottla_js::error::Refusal;
 
 use super::{Cluster, STARTS_MAX, seat::Seat};
-use crate::idb::REST;
+use crate::{idb::REST, together};
 
 /// Between two looks, and how many there are: longer than the reserve takes to help, and a read-only dir to try again.
 const LOOK: Duration = Duration::from_millis(200);
@@ -52,7 +51,7 @@ impl Cluster {
             seat.may_be_shorter.set(true);
         }
         // What stays where that fails goes with the topic.
-        join_all(seats.iter().map(|seat| self.logs_of(seat, topic, true))).await;
+        together::all(seats.iter().map(|seat| self.logs_of(seat, topic, true))).await;
         let mut started = Ok(());
         for _ in 0..STARTS_MAX {
             ran.iter().for_each(|seat| seat.end());
@@ -83,6 +82,6 @@ impl Cluster {
 
 /// Whether the browser has no room for most brokers. One that has ended does not say so (`Seat::figures`).
 async fn is_out_of_room(seats: &[Rc<Seat>]) -> bool {
-    let figures = join_all(seats.iter().map(|seat| seat.figures())).await;
+    let figures = together::all(seats.iter().map(|seat| seat.figures())).await;
     figures.iter().filter(|figures| figures.is_out_of_room()).count() * 2 > seats.len()
 }

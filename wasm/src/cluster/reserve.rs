@@ -11,11 +11,7 @@ use std::{
     rc::{Rc, Weak},
 };
 
-use futures::{
-    FutureExt,
-    channel::oneshot,
-    future::{Shared, join_all},
-};
+use futures::{FutureExt, channel::oneshot, future::Shared};
 use gloo_timers::future::sleep;
 use ottla_core::{
     effect::{StorageError, StorageErrorKind, WriteOp},
@@ -34,6 +30,7 @@ use super::{
 use crate::{
     broker::{Figures, Question},
     idb::{Durability, IdbStorage, REST},
+    together,
 };
 
 const FILE: &str = "room";
@@ -109,7 +106,7 @@ fn fresh() -> (oneshot::Sender<()>, Full) {
 }
 
 async fn standing(seats: &[Rc<Seat>]) -> Standing {
-    let figures = join_all(seats.iter().map(|seat| seat.figures())).await;
+    let figures = together::all(seats.iter().map(|seat| seat.figures())).await;
     let used = figures.iter().map(|dir| dir.stored_bytes as u64).sum();
     Standing { used, is_full: figures.iter().any(Figures::is_out_of_room) }
 }
@@ -144,7 +141,7 @@ pub async fn watch(inner: Weak<Inner>) {
         after = match pace.on_look(now.used, is_wanting) {
             Next::LookAfter(after) => after,
             Next::Rest => {
-                join_all(seats.iter().map(|seat| seat.ask(Question::Rest))).await;
+                together::all(seats.iter().map(|seat| seat.ask(Question::Rest))).await;
                 // The reserve's database stays closed meanwhile, too.
                 REST + LOOK
             }

@@ -1,6 +1,5 @@
 //! What the page sees of a cluster by asking its brokers themselves.
 
-use futures::future::join_all;
 use js_sys::Array;
 use ottla_core::{
     client::reply::{ClusterMetadata, PartitionMetadata},
@@ -10,7 +9,10 @@ use ottla_js::{memory, value::to_js};
 use serde::Serialize;
 
 use super::{Cluster, Told};
-use crate::broker::{Figures, Indexes, LogStanding, Question};
+use crate::{
+    broker::{Figures, Indexes, LogStanding, Question},
+    together,
+};
 
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
@@ -65,7 +67,7 @@ impl Cluster {
     /// What Metadata says, and for each partition what its leader's log says; without a leader, whoever has one.
     pub(super) async fn topics_of(&self, metadata: ClusterMetadata) -> Told {
         let seats = self.0.seats()?;
-        let logs = join_all(seats.iter().map(|seat| async { (seat.id, seat.logs().await) })).await;
+        let logs = together::all(seats.iter().map(|seat| async { (seat.id, seat.logs().await) })).await;
         let topics = metadata.topics.into_iter().filter(|topic| topic.error.is_none());
         let topics: Vec<_> = topics
             .map(|topic| {
@@ -79,7 +81,7 @@ impl Cluster {
 
     pub async fn status(&self) -> Told {
         let seats = self.0.seats()?;
-        let figures = join_all(seats.iter().map(|seat| seat.figures())).await;
+        let figures = together::all(seats.iter().map(|seat| seat.figures())).await;
         let is_full = self.0.reserve.as_ref().is_some_and(|reserve| reserve.full().is_err());
         let (state, why) = match figures.iter().find(|figures| figures.is_failing() && !figures.is_filled) {
             _ if self.0.gone.borrow().is_some() => ("offline", Some("gone")),
@@ -109,7 +111,7 @@ impl Cluster {
     /// Each broker, with its replicas of `topic`.
     pub async fn tell_brokers(&self, topic: Option<&str>) -> Told {
         let seats = self.0.seats()?;
-        let standings = join_all(seats.iter().map(|seat| seat.standing(topic))).await;
+        let standings = together::all(seats.iter().map(|seat| seat.standing(topic))).await;
         seats.iter().zip(&standings).for_each(|(seat, standing)| self.tell_chaos(seat.id, standing));
         Ok(standings.into_iter().collect::<Array>().into())
     }
