@@ -25,7 +25,8 @@ pub(super) struct Replication {
     fetchers: SortedMap<BrokerId, Fetcher>,
     /// Whose in-sync set is to be changed by the controller.
     proposing: SortedSet<TopicPartition>,
-    /// When each active broker last fetched here, whatever partitions that told of.
+    /// When each broker last fetched here while it was active, whatever partitions that told of. That of a fenced one is kept: its
+    /// silence counts when it comes back.
     fetched_at: SortedMap<BrokerId, Instant>,
     /// When leaders look for replicas that fell behind.
     laggards_at: Option<Instant>,
@@ -74,7 +75,6 @@ impl Partitions {
                 moved.push(*id);
             }
         }
-        self.replication.fetched_at.retain(|id, _| peers.active.contains_key(id));
         self.replication.peers = Some(peers);
         moved
     }
