@@ -5,10 +5,13 @@ import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import { PAGE } from './drive/built.js';
 import { startChromium } from './drive/chromium.js';
+import { IS_PLAIN } from './drive/effort.js';
 import { serve } from './drive/server.js';
 
-const PICTURE = fileURLToPath(new URL('../../docs/page.png', import.meta.url));
-const LAB_PICTURE = fileURLToPath(new URL('../../docs/lab.png', import.meta.url));
+/** No two runs make the same bytes, and a plain verify leaves the tree as it was. */
+const FOLDER = fileURLToPath(new URL(IS_PLAIN ? 'screenshots/' : '../../docs/', import.meta.url));
+const PICTURE = `${FOLDER}page.png`;
+const LAB_PICTURE = `${FOLDER}lab.png`;
 
 const ALL_READ = `
   const all = [...root.querySelectorAll('.replicas .last')];
