@@ -3,8 +3,8 @@
 //! beside librdkafka's and with Apache Kafka: `cargo bench -p ottla-tests --bench broker -- kcat transactions group`.
 //!
 //! `cargo bench -p ottla-tests [-- WORD…]`: with words, only the rows whose name has one of them. The client sends
-//! batches that were encoded before and reads fetched ones away, on a thread of its own. `plain` rows are the same host
-//! under a machine that only frames and appends: the floor. Megabytes are 10^6 bytes of batches.
+//! batches that were encoded before and reads fetched ones away, on a thread of its own. The floor, `plain`, is the same
+//! host under a machine that only frames and appends. Megabytes are 10^6 bytes of batches.
 
 mod clients;
 mod compaction;
@@ -101,10 +101,8 @@ fn main() {
     }
     let words: Vec<String> = std::env::args().skip(1).filter(|word| !word.starts_with("--")).collect();
     let mut table = Table::new(words);
-    for server in [Server::Broker, Server::Plain] {
-        for storage in [StorageKind::Memory, StorageKind::Files] {
-            throughput::measure(&mut table, server, storage);
-        }
+    for storage in [StorageKind::Memory, StorageKind::Files] {
+        throughput::measure(&mut table, Server::Broker, storage);
     }
     throughput::measure(&mut table, Server::Replicated, StorageKind::Memory);
     end_to_end::measure(&mut table, Server::Replicated, StorageKind::Memory);

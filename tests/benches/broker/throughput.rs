@@ -1,4 +1,7 @@
 //! Produce and fetch as fast as they go, on one connection and one partition.
+//!
+//! Much of what that costs is the kernel's, and differs from machine to machine. So the floor takes turns with who is
+//! measured, and each row has the ratio of the two.
 
 use std::time::{Duration, Instant};
 
@@ -44,6 +47,7 @@ const AIM_FETCH_CPU: f64 = 0.3;
 const AIM_FILES_MORE: f64 = 0.3;
 
 /// Of one round: the rate and what it cost.
+#[derive(Clone, Copy)]
 struct Measured {
     mb_per_second: f64,
     cpu_per_gb: f64,
@@ -58,27 +62,30 @@ pub fn measure(table: &mut Table, server: Server, storage: StorageKind) {
             continue;
         }
         let (first, _) = round(server, storage, case);
-        let rounds: Vec<_> = (0..ROUNDS).map(|_| round(server, storage, case)).collect();
+        let rounds: Vec<_> =
+            (0..ROUNDS).map(|_| [server, Server::Plain].map(|who| round(who, storage, case))).collect();
         let more = if storage == StorageKind::Files { AIM_FILES_MORE } else { 0.0 };
         let (aim_cpu, aim_rate) = match server {
             Server::Replicated => case.aim_replicated,
             Server::Broker | Server::Plain => (case.aim_cpu + more, case.aim_rate),
         };
         let rate = (storage == StorageKind::Memory).then_some(Aim::AtLeast(aim_rate));
-        let mut produced = figures(rounds.iter().map(|(produced, _)| produced), rate, aim_cpu);
+        let mut produced = figures(rounds.iter().map(|both| both.map(|(produced, _)| produced)), rate, aim_cpu);
         produced.push(Figure { name: "CPU-s/GB in the first round", value: first.cpu_per_gb, aim: None });
         table.add(&produce, &produced);
-        let fetched = figures(rounds.iter().map(|(_, fetched)| fetched), None, AIM_FETCH_CPU + more);
+        let fetched = figures(rounds.iter().map(|both| both.map(|(_, fetched)| fetched)), None, AIM_FETCH_CPU + more);
         table.add(&fetch, &fetched);
     }
 }
 
-fn figures<'a>(rounds: impl Iterator<Item = &'a Measured> + Clone, aim_rate: Option<Aim>, aim_cpu: f64) -> Vec<Figure> {
-    let mb_per_second = median(rounds.clone().map(|round| round.mb_per_second).collect());
-    let cpu_per_gb = median(rounds.map(|round| round.cpu_per_gb).collect());
+/// `rounds`: of who is measured, and of the floor right after it.
+fn figures(rounds: impl Iterator<Item = [Measured; 2]> + Clone, aim_rate: Option<Aim>, aim_cpu: f64) -> Vec<Figure> {
+    let of = |figure: fn([Measured; 2]) -> f64| median(rounds.clone().map(figure).collect());
     vec![
-        Figure { name: "MB/s", value: mb_per_second, aim: aim_rate },
-        Figure { name: "CPU-s/GB", value: cpu_per_gb, aim: Some(Aim::AtMost(aim_cpu)) },
+        Figure { name: "MB/s", value: of(|[own, _]| own.mb_per_second), aim: aim_rate },
+        Figure { name: "CPU-s/GB", value: of(|[own, _]| own.cpu_per_gb), aim: Some(Aim::AtMost(aim_cpu)) },
+        Figure { name: "at the floor", value: of(|[_, floor]| floor.cpu_per_gb), aim: None },
+        Figure { name: "times that", value: of(|[own, floor]| own.cpu_per_gb / floor.cpu_per_gb), aim: None },
     ]
 }
 
