@@ -47,3 +47,10 @@ test('every module has a budget', () => {
   const modules = built.filter(({ name }) => name.endsWith('.wasm'));
   expect(Object.keys(budget)).toEqual(expect.arrayContaining(modules.map(({ name }) => name)));
 });
+
+test('no module names a folder of whoever built it', () => {
+  for (const { file } of built.filter(({ name }) => name.endsWith('.wasm'))) {
+    const text = readFileSync(join(ASSETS, file), 'latin1');
+    expect(text.match(/[\\/](registry[\\/]src|toolchains)[\\/].{40}/)?.[0], file).toBeUndefined();
+  }
+});

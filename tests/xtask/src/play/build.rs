@@ -77,7 +77,7 @@ fn side_by_side(modules: [Module; 2], work: fn(Module) -> Result<(), String>) ->
 impl Module {
     fn compile(self) -> Result<(), String> {
         let mut command = run::cargo(&["build", "--package", self.package, "--profile", self.profile, "--lib"]);
-        command.args(["--target", rust::WASM_TARGET]);
+        rust::as_shipped(command.args(["--target", rust::WASM_TARGET]));
         run::succeeds(&mut command).map_err(|why| format!("{} does not build: {why}", self.package))
     }
 

@@ -1,5 +1,7 @@
 //! The browser's target for rustc.
 
+use std::{env, ffi::OsString, path::PathBuf, process::Command};
+
 use crate::run;
 
 pub const WASM_TARGET: &str = "wasm32-unknown-unknown";
@@ -12,6 +14,22 @@ pub fn wasm_target() -> Result<(), String> {
     println!("getting the Rust target {WASM_TARGET}");
     run::succeeds(&mut run::command("rustup", &["target", "add", WASM_TARGET]))
         .map_err(|why| format!("the Rust target {WASM_TARGET} is missing and rustup does not get it: {why}"))
+}
+
+/// Has cargo compile a module as it is shipped, whatever `RUSTFLAGS` say: with SIMD, which moves values in fewer instructions
+/// (decision 12), and with no folder of whoever builds it in the places that a panic names.
+pub fn as_shipped(command: &mut Command) {
+    let home = env::var_os("CARGO_HOME").map(PathBuf::from).or_else(|| Some(env::home_dir()?.join(".cargo")));
+    let registries = home.and_then(|home| home.join("registry").join("src").read_dir().ok());
+    let mut folders: Vec<PathBuf> = registries.into_iter().flatten().flatten().map(|entry| entry.path()).collect();
+    // Other flags, or the same in another order, are another build.
+    folders.sort();
+    folders.extend(run::output(&mut run::command("rustc", &["--print", "sysroot"])).map(|dir| dir.trim().into()));
+    let mut flags = OsString::from("-Ctarget-feature=+simd128");
+    for folder in folders {
+        flags.extend(["\x1f--remap-path-prefix=".as_ref(), folder.as_os_str(), "=".as_ref()]);
+    }
+    command.env("CARGO_ENCODED_RUSTFLAGS", flags);
 }
 
 fn library_is_there() -> bool {

@@ -261,7 +261,7 @@ fn wasm_in(toolbox: &Toolbox, [browser, option]: [&str; 2], driver: Tool) -> Res
 fn wasm_pack(toolbox: &Toolbox, place: &[&OsStr], module: Module, tests: &str) -> Result<Command, String> {
     let mut command = run::command(tool(toolbox, Tool::WasmPack)?, &["test"]);
     command.args(place).args([module.folder, "--profile", module.profile, "--test", tests]);
-    command.env("OTTLA_WORLDS", worlds::digests_file());
+    rust::as_shipped(command.env("OTTLA_WORLDS", worlds::digests_file()));
     Ok(command)
 }
 
