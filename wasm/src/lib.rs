@@ -20,7 +20,7 @@ pub mod lock;
 mod random;
 pub mod slice;
 pub mod storage;
-mod together;
+pub mod together;
 pub mod transfer;
 pub mod world;
 

@@ -11,5 +11,6 @@ mod lock;
 mod room;
 mod slice;
 mod storage;
+mod together;
 
 wasm_bindgen_test::wasm_bindgen_test_configure!(run_in_dedicated_worker);
