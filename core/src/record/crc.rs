@@ -1,27 +1,26 @@
 //! CRC-32C (Castagnoli), which covers a batch from its attributes on.
 //!
-//! Natively the processor's own instruction does it. wasm32 has none: there three streams of slicing-by-8 run side by
+//! Natively the processor's own instructions do it. wasm32 has none: there three streams of slicing-by-8 run side by
 //! side, because one alone waits for its own table loads; they are joined by a table that moves a CRC over one block.
 
 /// Of all parts in order, as if they were one piece.
+#[cfg(not(target_arch = "wasm32"))]
 pub fn crc32c(parts: &[&[u8]]) -> u32 {
-    parts.iter().fold(0, |crc, part| append(crc, part))
+    let mut digest = crc_fast::Digest::new(crc_fast::CrcAlgorithm::Crc32Iscsi);
+    parts.iter().for_each(|part| digest.update(part));
+    digest.finalize() as u32
+}
+
+/// Of all parts in order, as if they were one piece.
+#[cfg(target_arch = "wasm32")]
+pub fn crc32c(parts: &[&[u8]]) -> u32 {
+    parts.iter().fold(0, |crc, part| tables::append(crc, part))
 }
 
 /// What each byte makes of a CRC of 32 bits, with its polynomial reversed.
 pub(super) fn table(polynomial: u32) -> [u32; 256] {
     let bit = |crc: u32, _| if crc & 1 == 1 { crc >> 1 ^ polynomial } else { crc >> 1 };
     std::array::from_fn(|byte| (0..8).fold(byte as u32, bit))
-}
-
-#[cfg(not(target_arch = "wasm32"))]
-fn append(crc: u32, bytes: &[u8]) -> u32 {
-    crc32c::crc32c_append(crc, bytes)
-}
-
-#[cfg(target_arch = "wasm32")]
-fn append(crc: u32, bytes: &[u8]) -> u32 {
-    tables::append(crc, bytes)
 }
 
 #[cfg(any(test, target_arch = "wasm32"))]
