@@ -4,6 +4,7 @@
 pub mod batch;
 pub mod broker;
 pub mod consumer;
+pub mod group;
 pub mod inert;
 pub mod producer;
 pub mod throttled;
@@ -12,6 +13,7 @@ pub mod value;
 
 pub use broker::BrokerConfig;
 pub use consumer::ConsumerConfig;
+pub use group::GroupConfig;
 pub use inert::InertConfig;
 pub use producer::ProducerConfig;
 pub use topic::TopicConfig;

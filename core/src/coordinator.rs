@@ -115,7 +115,7 @@ pub struct Coordinator {
 
 impl Coordinator {
     /// All of the log is in `decider`: decides from here on.
-    pub fn begin(now: Now, options: GroupOptions, mut decider: Decider<Recorded, Due>) -> Self {
+    pub fn begin(now: Now, options: GroupOptions, topics: &dyn TopicView, mut decider: Decider<Recorded, Due>) -> Self {
         decider.enter_active();
         let mut coordinator = Self {
             options,
@@ -131,7 +131,12 @@ impl Coordinator {
         let groups = recorded.classics().keys().chain(recorded.consumers().keys());
         let ids: SortedSet<GroupId> =
             groups.chain(recorded.offsets().keys()).chain(recorded.pending_groups()).cloned().collect();
-        ids.iter().for_each(|id| coordinator.load_group(now, id));
+        for id in ids.iter() {
+            if coordinator.recorded().consumers().contains_key(id) {
+                coordinator.time_sessions(topics, id);
+            }
+            coordinator.load_group(now, id);
+        }
         coordinator
     }
 
@@ -223,8 +228,14 @@ impl Shard for Coordinator {
 
     const TOPIC: &'static str = OFFSETS_TOPIC;
 
-    fn open(now: Now, config: &BrokerConfig, _: LeaderEpoch, decider: Decider<Recorded, Due>) -> Self {
-        Self::begin(now, GroupOptions::of(config), decider)
+    fn open(
+        now: Now,
+        config: &BrokerConfig,
+        topics: &dyn TopicView,
+        _: LeaderEpoch,
+        decider: Decider<Recorded, Due>,
+    ) -> Self {
+        Self::begin(now, GroupOptions::of(config), topics, decider)
     }
 
     fn asked_by(decision: &Decision) -> (Option<RequestId>, Option<(ProducerId, ProducerEpoch)>) {

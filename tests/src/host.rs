@@ -216,7 +216,7 @@ impl Host {
         let (id, membership, properties) = (options.id, options.membership, options.configs);
         let served = Served::start(listeners, move |address, door| {
             let random = std::hash::BuildHasher::hash_one(&std::hash::RandomState::new(), address);
-            let address = address_of(address);
+            let address = properties::advertised(&properties, id, address_of(address));
             let seed = Seed { id, address, config, dir, path, membership, properties, random };
             (make(seed), storage, attend(door, on_ready, on_recovery))
         });

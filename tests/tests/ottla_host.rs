@@ -274,6 +274,26 @@ fn controllers_need_not_be_brokers() {
     assert!(program.wait().success());
 }
 
+#[test]
+fn clients_are_told_the_addresses_that_are_advertised() {
+    let advertised = "advertised.listeners=PLAINTEXT://proxy:7001";
+    for (brokers, ports) in [("1", &[7001_i32][..]), ("2", &[7001, 7002])] {
+        let program = commanded(&["--port", "0", "--brokers", brokers, "--config", advertised]);
+        let mut client = program.connect();
+        for port in ports {
+            let address = [&b"\0\x05proxy"[..], &port.to_be_bytes()].concat();
+            // A broker serves a moment before it has heard that the other does.
+            let is_told = (0..1_000).any(|_| {
+                std::thread::sleep(Duration::from_millis(10));
+                let answer = client.ask(&frames::metadata(1, "topic", false)).unwrap();
+                answer.windows(address.len()).any(|bytes| bytes == address)
+            });
+            assert!(is_told, "{port} of {brokers}");
+        }
+        program.stop();
+    }
+}
+
 /// However the host ends, and whether or not its processes could hear of it.
 #[test]
 fn no_process_outlives_the_host() {

@@ -6,6 +6,8 @@
 //! A partition that is led in another epoch than before has a new coordinator, which begins with reading the log: what the
 //! one before it had appended may not be there any more (G8).
 
+use std::time::Duration;
+
 use bytes::Bytes;
 use kafka_wire_core::KafkaEncode;
 
@@ -165,7 +167,8 @@ impl<S: Shard> Seats<S> {
             return;
         };
         if loader.read_on(turn, &mut topics.dir, partition) {
-            let mut coordinator = S::open(turn.now, &topics.catalog.config, seat.epoch, loader.clone().finish());
+            let mut coordinator =
+                S::open(turn.now, &topics.catalog.config, topics, seat.epoch, loader.clone().finish());
             coordinator.on_committed(turn.now, partition.high_watermark());
             seat.state = SeatState::Active(coordinator);
         }
@@ -286,6 +289,10 @@ impl TopicView for Topics {
 
     fn names(&self) -> Vec<&str> {
         self.catalog.topics().map(|topic| &*topic.name).collect()
+    }
+
+    fn session_timeout(&self, group: &str) -> Option<Duration> {
+        Some(Duration::from_millis(self.catalog.group_config(group).session_timeout.into()))
     }
 }
 

@@ -118,6 +118,8 @@ impl Topics {
             Change::PartitionsAdded { topic, from } => self.on_partitions_added(turn, topic, from),
             Change::TopicConfigured(id) => self.on_topic_configured(turn, id),
             Change::BrokerConfigured => self.on_broker_configured(turn),
+            // Its coordinator looks with each heartbeat.
+            Change::GroupConfigured => {}
             Change::Placed(id) => self.on_placed(turn, id),
         }
     }

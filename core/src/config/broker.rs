@@ -103,8 +103,16 @@ configs! { BrokerConfig;
     group_initial_rebalance_delay: u32 = "group.initial.rebalance.delay.ms", false, "3000";
     /// A member of the consumer protocol that is silent for so long is one no more.
     consumer_session_timeout: u32 = "group.consumer.session.timeout.ms", false, "45000", positive;
+    /// The least that a group may set as its own `consumer.session.timeout.ms`.
+    consumer_session_timeout_min: u32 = "group.consumer.min.session.timeout.ms", false, "45000", positive;
+    /// And the most.
+    consumer_session_timeout_max: u32 = "group.consumer.max.session.timeout.ms", false, "60000", positive;
     /// How often such a member is to be heard of, which is when it learns what it is to read.
     consumer_heartbeat_interval: u32 = "group.consumer.heartbeat.interval.ms", false, "5000", positive;
+    /// The least that a group may set as its own `consumer.heartbeat.interval.ms`.
+    consumer_heartbeat_interval_min: u32 = "group.consumer.min.heartbeat.interval.ms", false, "5000", positive;
+    /// And the most.
+    consumer_heartbeat_interval_max: u32 = "group.consumer.max.heartbeat.interval.ms", false, "15000", positive;
     /// Members of one group.
     group_members_max: u32 = "group.max.size", false, "2147483647", positive;
     /// Partitions of `__transaction_state`: as many coordinators share the transactional ids.

@@ -55,6 +55,7 @@ pub enum Change {
     },
     TopicConfigured(TopicId),
     BrokerConfigured,
+    GroupConfigured,
     /// The controller says something new of the partition: who leads, where its replicas are, who is in sync.
     Placed(TopicPartition),
 }
@@ -105,6 +106,8 @@ pub struct Catalog {
     started_config: BrokerConfig,
     /// Set while the broker ran, by name.
     broker_overrides: SortedMap<String, String>,
+    /// Of groups that have any, by their ids. In a cluster the image has them.
+    group_overrides: SortedMap<String, SortedMap<String, String>>,
     topics: SortedMap<TopicId, Topic>,
     /// Exactly the names of `topics`.
     names: TopicNames,
@@ -132,6 +135,7 @@ impl Catalog {
             started_config: config.clone(),
             config,
             broker_overrides: SortedMap::new(),
+            group_overrides: SortedMap::new(),
             topics: SortedMap::new(),
             names: TopicNames::default(),
             next_producer_id_block: 0,

@@ -3,7 +3,7 @@
 use super::catalog::Refused;
 use crate::{
     config::{
-        BrokerConfig, ConfigError, InertConfig, TopicConfig,
+        BrokerConfig, ConfigError, GroupConfig, InertConfig, TopicConfig,
         value::{Kind, items},
     },
     error::ErrorCode,
@@ -12,6 +12,10 @@ use crate::{
 
 /// Longest value that is kept, as in Kafka.
 const VALUE_BYTES_MAX: usize = i16::MAX as usize;
+
+/// Anybody can make up a group: none gets configs once so many resources have some, nor one of a longer id (P3).
+const CONFIGURED_MAX: usize = 10_000;
+const GROUP_ID_BYTES_MAX: usize = 1_000;
 
 /// What one edit does (`AlterConfigOp.OpType`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -115,6 +119,50 @@ pub(super) fn edited_broker(
         edited(overrides, edits, "broker", |name| BrokerConfig::row(name).map(|row| (row.kind, row.default)))?;
     broker_config(started, &overrides)?;
     Ok(overrides)
+}
+
+/// What a group goes by. A broker may have been started with other bounds since it was set, and may not know all of it.
+pub(super) fn group_config(broker: &BrokerConfig, overrides: &SortedMap<String, String>) -> GroupConfig {
+    let mut config = GroupConfig::of_broker(broker);
+    for (name, value) in overrides {
+        if let (Ok(()), Some((value, bounds))) = (config.set(name, value), config.bounded(name, broker)) {
+            *value = (*value).max(*bounds.start()).min(*bounds.end());
+        }
+    }
+    config
+}
+
+/// A group's own configs after the edits, if it can have them. It need not exist. `configured`: how many resources have some.
+pub(super) fn edited_group(
+    broker: &BrokerConfig,
+    (group, overrides): (&str, &SortedMap<String, String>),
+    edits: &[ConfigEdit],
+    configured: usize,
+) -> Result<SortedMap<String, String>, Refused> {
+    if group.is_empty() {
+        return Err(Refused::new(ErrorCode::InvalidRequest, "Default group resources are not allowed."));
+    }
+    let wanted = edited(overrides, edits, "group", |name| GroupConfig::row(name).map(|row| (row.kind, row.default)))?;
+    let invalid = |why: String| Err(Refused::new(ErrorCode::InvalidConfig, why));
+    let mut config = GroupConfig::of_broker(broker);
+    for (name, value) in wanted.iter().filter(|(name, _)| GroupConfig::row(name).is_some()) {
+        config.set(name, value).map_err(|why| refused("group", value, why))?;
+        if let Some((_, bounds)) = config.bounded(name, broker).filter(|(value, bounds)| !bounds.contains(value)) {
+            return invalid(format!("{name} must be in the range {} to {} inclusive.", bounds.start(), bounds.end()));
+        }
+    }
+    if wanted.is_empty() {
+        return Ok(wanted);
+    }
+    if config.session_timeout <= config.heartbeat_interval {
+        return invalid("consumer.session.timeout.ms must be greater than consumer.heartbeat.interval.ms".to_owned());
+    }
+    if overrides.is_empty() && (configured >= CONFIGURED_MAX || group.len() > GROUP_ID_BYTES_MAX) {
+        let why =
+            format!("Configs are kept of {CONFIGURED_MAX} groups, whose ids have {GROUP_ID_BYTES_MAX} bytes at most.");
+        return Err(Refused::new(ErrorCode::PolicyViolation, why));
+    }
+    Ok(wanted)
 }
 
 /// What was set, after the edits. `row`: a config's kind and its default.

@@ -1,11 +1,11 @@
-//! What is set while the cluster runs, for topics, single brokers and all brokers (KIP-339, `ConfigurationControlManager`).
+//! What is set while the cluster runs, for topics, groups, single brokers and all brokers (KIP-339, `ConfigurationControlManager`).
 
 use std::sync::Arc;
 
 use super::{
     Controller, Decision,
     catalog::{Refused, check_topic_name},
-    config_edit::{ConfigEdit, ConfigOperation, edited_broker, edited_topic},
+    config_edit::{ConfigEdit, ConfigOperation, edited_broker, edited_group, edited_topic},
     draft::Draft,
     features::ELIGIBLE_LEADER_REPLICAS,
     image::{ConfigResource, Image, ResourceKind},
@@ -31,7 +31,7 @@ impl<A> Controller<A> {
     ///
     /// # Errors
     /// Each of one resource: `UnknownTopicOrPartition`, `BrokerIdNotRegistered`, `InvalidConfig`, `InvalidRequest`,
-    /// `InvalidTopicException`.
+    /// `InvalidTopicException`, `PolicyViolation`.
     pub fn alter_configs(
         &self,
         alterations: &[ConfigAlteration],
@@ -50,8 +50,12 @@ impl Draft<'_> {
         let wanted = match resource.kind {
             ResourceKind::Topic => self.edited_topic(&resource.name, &current, edits)?,
             ResourceKind::Broker => self.edited_broker(resource, &current, edits)?,
-            other => {
-                let why = format!("Unknown resource type {}", other as i8);
+            ResourceKind::Group => {
+                let configured = self.image.configs().resources();
+                edited_group(&self.rules.options.config, (&resource.name, &current), edits, configured)?
+            }
+            ResourceKind::ClientMetrics => {
+                let why = format!("Unknown resource type {}", resource.kind as i8);
                 return Err(Refused::new(ErrorCode::InvalidRequest, why));
             }
         };

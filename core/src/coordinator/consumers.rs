@@ -80,6 +80,7 @@ impl Coordinator {
         (id, group): (&GroupId, &ConsumerGroup),
         member: &MemberId,
     ) {
+        self.time_sessions(topics, id);
         let sessions = self.sessions_of(id);
         sessions.topics_version = topics.version();
         if let Some(found) = group.members.get(member) {
@@ -93,6 +94,13 @@ impl Coordinator {
     pub(super) fn sessions_of(&mut self, id: &GroupId) -> &mut Sessions {
         let timeout = self.options.consumer_session_timeout;
         self.sessions.entry(Arc::clone(id)).or_insert_with(|| Sessions::new(timeout))
+    }
+
+    /// Sessions that begin from here on last as long as is set for the group now.
+    pub(super) fn time_sessions(&mut self, topics: &dyn TopicView, id: &GroupId) {
+        if let Some(timeout) = topics.session_timeout(id) {
+            self.sessions_of(id).timeout = timeout;
+        }
     }
 
     /// Nothing where it is no consumer group.

@@ -1,7 +1,7 @@
 //! What coordinators have in common (Kafka's `CoordinatorShard`): each is of one partition of a topic of its own, has read
 //! that, and decides on it.
 
-use std::fmt::Debug;
+use std::{fmt::Debug, time::Duration};
 
 use bytes::Bytes;
 
@@ -28,7 +28,7 @@ pub trait LogRecord: Clone + Debug {
     }
 }
 
-/// The topics there are, as the coordinator's broker knows them.
+/// The topics there are and what is set for groups, as the coordinator's broker knows them.
 pub trait TopicView {
     /// Another number: something may have changed.
     fn version(&self) -> u64;
@@ -37,6 +37,10 @@ pub trait TopicView {
     fn name(&self, topic: TopicId) -> Option<&str>;
     /// Of all there are.
     fn names(&self) -> Vec<&str>;
+    /// Of a group's members of the consumer protocol. `None`: the broker's.
+    fn session_timeout(&self, _group: &str) -> Option<Duration> {
+        None
+    }
 }
 
 /// The records of a shard's log.
@@ -52,7 +56,13 @@ pub trait Shard: Clone + Debug {
     const TOPIC: &'static str;
 
     /// All of the log is in `decider`: decides from here on, in the epoch in which the partition is led.
-    fn open(now: Now, config: &BrokerConfig, epoch: LeaderEpoch, decider: Decider<Self::State, Self::Due>) -> Self;
+    fn open(
+        now: Now,
+        config: &BrokerConfig,
+        topics: &dyn TopicView,
+        epoch: LeaderEpoch,
+        decider: Decider<Self::State, Self::Due>,
+    ) -> Self;
 
     /// Whether more may wait for its commit (P3).
     fn has_room_to_decide(&self) -> bool;

@@ -37,7 +37,11 @@ impl Stage {
         (0..).zip(log).for_each(|(offset, record)| decider.replay(offset, record));
         let options =
             GroupOptions { initial_rebalance_delay: Duration::ZERO, ..GroupOptions::of(&BrokerConfig::default()) };
-        Self { coordinator: Coordinator::begin(at(seconds), options, decider), log: log.to_vec(), rng: Rng::new(1) }
+        Self {
+            coordinator: Coordinator::begin(at(seconds), options, &OneTopic, decider),
+            log: log.to_vec(),
+            rng: Rng::new(1),
+        }
     }
 
     fn append(&mut self, seconds: u64) {
@@ -253,6 +257,33 @@ impl TopicView for OneTopic {
 
     fn names(&self) -> Vec<&str> {
         vec!["t"]
+    }
+
+    fn session_timeout(&self, group: &str) -> Option<Duration> {
+        (group == "patient").then_some(Duration::from_secs(60))
+    }
+}
+
+#[test]
+fn a_group_has_its_own_session_timeout_with_the_next_coordinator_too() {
+    let mut first = Stage::new();
+    let beating = Beating {
+        member: "m".into(),
+        topics: Some(vec!["t".into()]),
+        rebalance_timeout: Some(1000),
+        ..Beating::default()
+    };
+    for group in ["g", "patient"] {
+        first.coordinator.beat(at(0), &OneTopic, (RequestId(1), &group.into()), &beating).unwrap();
+        first.settle(0);
+    }
+    for mut stage in [Stage::load(&first.log, 0), first] {
+        let members_at = |seconds| {
+            stage.coordinator.on_tick(at(seconds), &OneTopic);
+            stage.settle(seconds);
+            ["g", "patient"].map(|group| stage.coordinator.committed().consumers()[group].members.len())
+        };
+        assert_eq!([44, 45, 59, 60].map(members_at), [[1, 1], [0, 1], [0, 1], [0, 0]]);
     }
 }
 

@@ -154,7 +154,13 @@ impl Shard for TransactionCoordinator {
 
     const TOPIC: &'static str = TRANSACTIONS_TOPIC;
 
-    fn open(now: Now, config: &BrokerConfig, epoch: LeaderEpoch, mut decider: Decider<Transactions, Due>) -> Self {
+    fn open(
+        now: Now,
+        config: &BrokerConfig,
+        _: &dyn TopicView,
+        epoch: LeaderEpoch,
+        mut decider: Decider<Transactions, Due>,
+    ) -> Self {
         decider.enter_active();
         let options = TransactionOptions::of(config);
         Self {

@@ -2,12 +2,12 @@
 
 use bytes::Bytes;
 
-use super::{Log, segment::Segment};
+use super::{Log, hot::HotBatch, segment::Segment};
 use crate::{
     effect::{FileName, Frame},
     error::ErrorCode,
     ids::{LeaderEpoch, Offset},
-    record::{Batch, BatchHeader},
+    record::{Batch, BatchHeader, HEADER_BYTES},
     time::Timestamp,
 };
 
@@ -32,6 +32,8 @@ pub struct ColdRange {
     pub below: Offset,
     pub bytes_max: u32,
     pub at_least_one: bool,
+    /// Of a reader who is given holes (`Log::read_sparse`): where what it may see ends, in whichever segment.
+    pub sparse_to: Option<Offset>,
     /// How often the log had been compacted or cut.
     pub rewrites: u32,
     /// Where it began then. Only the search for the largest timestamp looks below.
@@ -42,6 +44,13 @@ impl ColdRange {
     /// Whether both are for the same batches, however many bytes of them.
     pub fn is_of_the_same(&self, other: &Self) -> bool {
         (&self.file, self.rewrites, self.from, self.below) == (&other.file, other.rewrites, other.from, other.below)
+    }
+
+    /// Where a reader who is given holes reads on, if all that `Log::cut` found is a placeholder that it is not to get.
+    pub fn goes_on_at(&self, records: &Frame) -> Option<Offset> {
+        let only = records.parts().first().filter(|_| records.len() == HEADER_BYTES as u64)?;
+        let header = BatchHeader::parse(only).ok()?;
+        is_hole(&header, self.sparse_to).then(|| header.last_offset() + 1)
     }
 
     /// The range cut to `bytes`, as far as that leaves the first batch whole where one is due.
@@ -75,24 +84,41 @@ impl Log {
     /// # Errors
     /// `OffsetOutOfRange` below the log's start or above its end.
     pub fn read(&self, from: Offset, below: Offset, bytes_max: u32, at_least_one: bool) -> Result<Read, ErrorCode> {
-        if from < self.log_start_offset() || from > self.log_end_offset() {
-            return Err(ErrorCode::OffsetOutOfRange);
-        }
-        Ok(self.read_at(from, below.min(self.log_end_offset()), bytes_max, at_least_one))
+        self.check_offset(from)?;
+        Ok(self.read_at(from, below.min(self.log_end_offset()), (bytes_max, at_least_one), false))
+    }
+
+    /// As `read`, for a consumer, who finds holes where compaction has left placeholders, as it would in Kafka. Only the one that
+    /// ends at `below` is given: nothing else would take it there.
+    ///
+    /// # Errors
+    /// Those of `read`.
+    pub fn read_sparse(&self, from: Offset, below: Offset, most: (u32, bool)) -> Result<Read, ErrorCode> {
+        self.check_offset(from)?;
+        Ok(self.read_at(from, below.min(self.log_end_offset()), most, true))
+    }
+
+    fn check_offset(&self, from: Offset) -> Result<(), ErrorCode> {
+        let is_there = (self.log_start_offset()..=self.log_end_offset()).contains(&from);
+        if is_there { Ok(()) } else { Err(ErrorCode::OffsetOutOfRange) }
     }
 
     /// As `read`, of whole batches where segments have them, though they may lie below the log's start.
     pub(super) fn read_whole(&self, from: Offset, below: Offset, bytes_max: u32) -> Read {
-        self.read_at(from, below.min(self.log_end_offset()), bytes_max, true)
+        self.read_at(from, below.min(self.log_end_offset()), (bytes_max, true), false)
     }
 
-    fn read_at(&self, from: Offset, below: Offset, bytes_max: u32, at_least_one: bool) -> Read {
+    fn read_at(&self, from: Offset, below: Offset, (bytes_max, at_least_one): (u32, bool), is_sparse: bool) -> Read {
+        let sparse_to = is_sparse.then_some(below);
         if from >= below {
             return Read::Hot(Frame::default());
         }
         if self.hot.start().is_some_and(|start| start <= from) {
             let mut frame = Frame::default();
-            for batch in self.hot.from(from) {
+            let is_given = |batch: &&HotBatch| {
+                batch.size() > HEADER_BYTES as u64 || !batch.header().is_ok_and(|header| is_hole(&header, sparse_to))
+            };
+            for batch in self.hot.from(from).filter(is_given) {
                 let is_first = at_least_one && frame.is_empty();
                 if batch.last_offset >= below || (!is_first && frame.len() + batch.size() > u64::from(bytes_max)) {
                     break;
@@ -101,7 +127,10 @@ impl Log {
             }
             return Read::Hot(frame);
         }
-        Read::Cold(self.cold_range(self.segment_of(from), from, below, (bytes_max, at_least_one)))
+        Read::Cold(ColdRange {
+            sparse_to,
+            ..self.cold_range(self.segment_of(from), from, below, (bytes_max, at_least_one))
+        })
     }
 
     /// Bytes that memory has of the batches from the one holding `from` up to `below`.
@@ -136,6 +165,7 @@ impl Log {
             below,
             bytes_max,
             at_least_one,
+            sparse_to: None,
             rewrites: self.rewrites,
             log_start: self.log_start,
         }
@@ -154,20 +184,21 @@ impl Log {
         self.is_swapping() || self.rewrites != range.rewrites
     }
 
-    /// What a loaded range holds of what was asked of `read`.
+    /// What a loaded range holds of what was asked of `read`. Where that is nothing but holes it is the last of them, for
+    /// `ColdRange::goes_on_at`.
     ///
     /// # Errors
     /// S2: CRC-bad data is never served. `CorruptMessage` where a batch that is asked for is damaged, or is not there.
     pub fn cut(range: &ColdRange, bytes: Bytes) -> Result<Frame, ErrorCode> {
         let mut frame = Frame::default();
-        let mut is_found = false;
+        let (mut is_found, mut hole) = (false, None);
         for batch in cold_batches(range, bytes) {
             let (header, batch) = batch?;
             is_found = true;
+            let is_passed = is_hole(&header, range.sparse_to);
             let is_first = range.at_least_one && frame.is_empty();
-            let size = batch.size() as u64;
-            let is_over =
-                header.last_offset() >= range.below || (!is_first && frame.len() + size > u64::from(range.bytes_max));
+            let has_room = is_first || is_passed || frame.len() + batch.size() as u64 <= u64::from(range.bytes_max);
+            let is_over = header.last_offset() >= range.below || !has_room;
             // The first is looked at before its bounds are believed: damaged, it may seem to reach beyond everything.
             if (frame.is_empty() || !is_over) && !batch.crc_is_right() {
                 return Err(ErrorCode::CorruptMessage);
@@ -175,11 +206,22 @@ impl Log {
             if is_over {
                 break;
             }
-            batch.push_to(&mut frame);
+            match is_passed {
+                true => hole = Some(batch),
+                false => batch.push_to(&mut frame),
+            }
+        }
+        if let Some(hole) = hole.filter(|_| frame.is_empty()) {
+            hole.push_to(&mut frame);
         }
         // The range holds the whole batch that was asked for, unless the file was cut off.
         if is_found { Ok(frame) } else { Err(ErrorCode::CorruptMessage) }
     }
+}
+
+/// Whether a reader who is given holes up to `sparse_to` finds one in the place of this batch.
+fn is_hole(header: &BatchHeader, sparse_to: Option<Offset>) -> bool {
+    header.is_placeholder() && sparse_to.is_some_and(|end| header.last_offset().saturating_add(1) < end)
 }
 
 /// The whole batches of a loaded range, from the one that holds `from` on. Their CRCs are not checked; that they follow
@@ -198,7 +240,7 @@ pub(super) fn cold_batches(
                 Ok(header) if header.size() <= rest.len() => header,
                 // The range ends in the middle of a batch.
                 Ok(_) => return None,
-                Err(_) if rest.len() < crate::record::HEADER_BYTES => return None,
+                Err(_) if rest.len() < HEADER_BYTES => return None,
                 Err(_) => return Some(Err(ErrorCode::CorruptMessage)),
             };
             let bytes = rest.split_to(header.size());

@@ -24,7 +24,7 @@ impl BatchLimits {
     }
 
     /// -1 is a record without a timestamp, which no bound is about.
-    fn allows(&self, timestamp: Timestamp) -> bool {
+    pub fn allows(&self, timestamp: Timestamp) -> bool {
         timestamp == Timestamp::NONE || (self.timestamp_min..=self.timestamp_max).contains(&timestamp)
     }
 }
@@ -37,8 +37,8 @@ pub struct Checked {
     pub max_timestamp: Timestamp,
     /// Delta of the first record that has it (ListOffsets by max timestamp).
     pub max_timestamp_offset_delta: Offset,
-    /// The first record without a key, which a compacted topic refuses.
-    pub keyless: Option<i32>,
+    /// Some record has no key, which a compacted topic refuses.
+    pub has_keyless: bool,
 }
 
 pub(super) fn check(batch: &Batch, limits: &BatchLimits) -> Result<Checked, BatchError> {
@@ -64,7 +64,7 @@ fn check_header(header: &BatchHeader) -> Result<(), BatchError> {
         return Err(BatchError::Offsets);
     }
     if header.timestamp_type() == TimestampType::LogAppendTime {
-        return Err(BatchError::Timestamp(0));
+        return Err(BatchError::Timestamp);
     }
     if header.has_producer() && (header.base_sequence < 0 || header.producer_epoch < 0) {
         return Err(BatchError::Sequence);
@@ -80,12 +80,12 @@ fn walk(header: &BatchHeader, records: &[u8], limits: &BatchLimits) -> Result<Ch
         record_count: header.record_count,
         max_timestamp: Timestamp::NONE,
         max_timestamp_offset_delta: 0,
-        keyless: None,
+        has_keyless: false,
     };
     let mut reader = Reader::new(records);
     let (mut headers, mut delta_before) = (0, None);
     for index in 0..header.record_count {
-        let (head, has_key, its_headers) = walk_record(&mut reader).ok_or(BatchError::Record(index))?;
+        let (head, has_key, its_headers) = walk_record(&mut reader).ok_or(BatchError::Record)?;
         headers += its_headers;
         if head.offset_delta != index {
             return Err(BatchError::Offsets);
@@ -94,14 +94,12 @@ fn walk(header: &BatchHeader, records: &[u8], limits: &BatchLimits) -> Result<Ch
         if delta_before != Some(head.timestamp_delta) {
             delta_before = Some(head.timestamp_delta);
             let timestamp = header.base_timestamp.0.checked_add(head.timestamp_delta).map(Timestamp);
-            let timestamp = timestamp.filter(|at| limits.allows(*at)).ok_or(BatchError::Timestamp(index))?;
+            let timestamp = timestamp.filter(|at| limits.allows(*at)).ok_or(BatchError::Timestamp)?;
             if timestamp > checked.max_timestamp {
                 (checked.max_timestamp, checked.max_timestamp_offset_delta) = (timestamp, i64::from(index));
             }
         }
-        if !has_key {
-            checked.keyless.get_or_insert(index);
-        }
+        checked.has_keyless |= !has_key;
     }
     match reader.rest().is_empty() {
         true if header.record_count as usize + headers > PARTS_MAX => Err(BatchError::TooLarge),

@@ -18,16 +18,16 @@ pub enum BatchError {
     Attributes,
     Count,
     Offsets,
-    /// Outside what the topic allows. The number is the record's place in the batch.
-    Timestamp(i32),
+    /// Outside what the topic allows.
+    Timestamp,
     Sequence,
     UnknownCompression,
     /// The compressed bytes do not decompress.
     Compressed,
     /// More bytes once they are decompressed, or more records and headers, than are allowed.
     TooLarge,
-    /// A record's own lengths do not add up. The number is its place in the batch.
-    Record(i32),
+    /// A record's own lengths do not add up.
+    Record,
 }
 
 impl BatchError {
@@ -35,20 +35,12 @@ impl BatchError {
     pub fn code(self) -> ErrorCode {
         match self {
             Self::Truncated | Self::Length | Self::Crc | Self::Compressed => ErrorCode::CorruptMessage,
-            Self::Timestamp(_) => ErrorCode::InvalidTimestamp,
+            Self::Timestamp => ErrorCode::InvalidTimestamp,
             Self::UnknownCompression => ErrorCode::UnsupportedCompressionType,
             Self::TooLarge => ErrorCode::MessageTooLarge,
-            Self::Magic(_) | Self::Attributes | Self::Count | Self::Offsets | Self::Sequence | Self::Record(_) => {
+            Self::Magic(_) | Self::Attributes | Self::Count | Self::Offsets | Self::Sequence | Self::Record => {
                 ErrorCode::InvalidRecord
             }
-        }
-    }
-
-    /// The record it is about, where it is about one.
-    pub fn record(self) -> Option<i32> {
-        match self {
-            Self::Timestamp(index) | Self::Record(index) => Some(index),
-            _ => None,
         }
     }
 
@@ -62,12 +54,12 @@ impl BatchError {
             Self::Attributes => "the batch carries attributes that a client may not set",
             Self::Count => "the batch's record count is not that of its records",
             Self::Offsets => "the batch's offsets are not consecutive",
-            Self::Timestamp(_) => "the timestamp is outside what the topic allows",
+            Self::Timestamp => "the timestamp is outside what the topic allows",
             Self::Sequence => "an idempotent batch has no base sequence",
             Self::UnknownCompression => "the batch names a codec that does not exist",
             Self::Compressed => "the compressed records do not decompress",
             Self::TooLarge => "the batch holds more than is allowed, once it is decompressed",
-            Self::Record(_) => "the record's lengths do not add up",
+            Self::Record => "a record's lengths do not add up",
         }
     }
 }

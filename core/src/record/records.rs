@@ -86,7 +86,7 @@ impl Iterator for Records {
         if record.is_none() {
             (self.at, self.count) = (self.bytes.len(), 0);
         }
-        Some(record.ok_or(BatchError::Record(self.read - 1)))
+        Some(record.ok_or(BatchError::Record))
     }
 }
 

@@ -77,16 +77,16 @@ fn each_lie_of_a_header_has_its_name() {
     assert_eq!(with_bytes(8, &1000_i32.to_be_bytes()), Err(BatchError::Truncated));
     assert_eq!(with_bytes(16, &[1]), Err(BatchError::Magic(1)));
     assert_eq!(with_bytes(21, &[0, 5]), Err(BatchError::UnknownCompression));
-    assert_eq!(with_bytes(21, &[0, 8]), Err(BatchError::Timestamp(0)));
+    assert_eq!(with_bytes(21, &[0, 8]), Err(BatchError::Timestamp));
     assert_eq!(with_bytes(21, &[0, 16]), Err(BatchError::Attributes));
     assert_eq!(with_bytes(21, &[0, 32]), Err(BatchError::Attributes));
     assert_eq!(with_bytes(23, &7_i32.to_be_bytes()), Err(BatchError::Offsets));
     assert_eq!(with_bytes(43, &7_i64.to_be_bytes()), Err(BatchError::Sequence));
     assert_eq!(with_bytes(57, &0_i32.to_be_bytes()), Err(BatchError::Count));
     assert_eq!(with_bytes(57, &1_i32.to_be_bytes()), Err(BatchError::Offsets));
-    assert_eq!(with_bytes(61, &[2]), Err(BatchError::Record(0)));
+    assert_eq!(with_bytes(61, &[2]), Err(BatchError::Record));
     assert_eq!(with_bytes(64, &[4]), Err(BatchError::Offsets));
-    assert_eq!(BatchError::Record(0).code(), ErrorCode::InvalidRecord);
+    assert_eq!(BatchError::Record.code(), ErrorCode::InvalidRecord);
 }
 
 #[test]
@@ -108,8 +108,8 @@ fn timestamps_outside_the_bounds_name_their_record() {
         timestamp_min: Timestamp(1_700_000_000_000 + low),
         timestamp_max: Timestamp(1_700_000_000_000 + high),
     };
-    assert_eq!(batch.check(&bounds(0, 0)), Err(BatchError::Timestamp(1)));
-    assert_eq!(batch.check(&bounds(1, 1)), Err(BatchError::Timestamp(0)));
+    assert_eq!(batch.check(&bounds(0, 0)), Err(BatchError::Timestamp));
+    assert_eq!(batch.check(&bounds(1, 1)), Err(BatchError::Timestamp));
     let checked = batch.check(&bounds(0, 1)).unwrap();
     assert_eq!((checked.max_timestamp.0, checked.max_timestamp_offset_delta), (1_700_000_000_001, 1));
 }
@@ -173,8 +173,7 @@ proptest! {
         let checked = batch.check(&BatchLimits::any_time(ANY)).unwrap();
         prop_assert_eq!(checked.max_timestamp.0, given.iter().map(|fields| fields.0).max().unwrap());
         prop_assert_eq!(checked.max_timestamp, batch.header().max_timestamp);
-        let keyless = given.iter().position(|fields| fields.1.is_none());
-        prop_assert_eq!(checked.keyless, keyless.map(|index| index as i32));
+        prop_assert_eq!(checked.has_keyless, given.iter().any(|fields| fields.1.is_none()));
         let read: Vec<Fields> = batch
             .records(ANY)
             .unwrap()

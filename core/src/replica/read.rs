@@ -65,7 +65,7 @@ impl Partition {
         }
     }
 
-    /// What readers may see from `from` on (see `Log::read`).
+    /// What readers may see from `from` on (see `Log::read`). Only replicas are given placeholders.
     ///
     /// # Errors
     /// `OffsetOutOfRange` below the log's start or above its end; `KafkaStorageError` while the dir is offline.
@@ -79,7 +79,12 @@ impl Partition {
         if matches!(dir.state(), DirState::Offline(_)) {
             return Err(ErrorCode::KafkaStorageError);
         }
-        self.log.read(from, self.end_of(sight), bytes_max, at_least_one)
+        match sight {
+            Sight::All => self.log.read(from, self.end_of(sight), bytes_max, at_least_one),
+            Sight::Uncommitted | Sight::Committed => {
+                self.log.read_sparse(from, self.end_of(sight), (bytes_max, at_least_one))
+            }
+        }
     }
 
     /// Bytes that a read from `from` on would find in memory, if it had room for all.
@@ -87,7 +92,8 @@ impl Partition {
         self.log.hot_bytes_between(from, self.end_of(sight))
     }
 
-    fn end_of(&self, sight: Sight) -> Offset {
+    /// Nothing at or beyond it is seen.
+    pub fn end_of(&self, sight: Sight) -> Offset {
         match sight {
             Sight::All => self.log.log_end_offset(),
             Sight::Uncommitted => self.high_watermark,

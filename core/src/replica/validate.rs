@@ -3,9 +3,15 @@
 use crate::{
     config::TopicConfig,
     error::ErrorCode,
+    ids::Offset,
     record::*,
     time::{self, Timestamp},
 };
+
+/// Wrong records that one answer names, at most: a few bytes may decompress to very many (P3). So many are a full batch of
+/// librdkafka's.
+pub const RECORD_ERRORS_MAX: usize = 10_000;
+const KEYLESS: &str = "Compacted topic cannot accept message without key";
 
 /// A batch as it will be kept, and when it was stamped if the topic wants that.
 #[derive(Debug)]
@@ -18,14 +24,22 @@ pub(super) struct Valid {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct AppendRefused {
     pub error: ErrorCode,
-    /// Which record, and why: `record_errors` from version 8 on.
-    pub record: Option<(i32, &'static str)>,
+    /// Which records, by their places, and why: `record_errors` from version 8 on (KIP-467). A producer may send the others again.
+    pub records: Vec<(i32, &'static str)>,
     pub message: Option<String>,
+    /// Where the log begins, or -1. By that a producer knows whether its batches may have been deleted.
+    pub log_start: Offset,
+}
+
+impl AppendRefused {
+    pub fn new(error: ErrorCode, message: impl Into<String>) -> Self {
+        Self { message: Some(message.into()), ..error.into() }
+    }
 }
 
 impl From<ErrorCode> for AppendRefused {
     fn from(error: ErrorCode) -> Self {
-        Self { error, record: None, message: None }
+        Self { error, records: Vec::new(), message: None, log_start: -1 }
     }
 }
 
@@ -40,14 +54,17 @@ pub(super) fn validate(
     check_size(&batch, config)?;
     if header.base_offset != 0 {
         let message = format!("The base offset of the record batch should be 0, but it is {}", header.base_offset);
-        return Err(refused(ErrorCode::InvalidRecord, message));
+        return Err(AppendRefused::new(ErrorCode::InvalidRecord, message));
     }
-    let checked = batch.check(&limits(config, now)).map_err(refused_batch)?;
-    if let Some(index) = checked.keyless.filter(|_| config.cleanup_policy.is_compacted) {
-        let why = "Compacted topic cannot accept message without key";
-        let message = Some(format!("{why} in topic partition {partition}."));
-        return Err(AppendRefused { error: ErrorCode::InvalidRecord, record: Some((index, why)), message });
-    }
+    let (limits, wants_keys) = (limits(config, now), config.cleanup_policy.is_compacted);
+    let checked = match batch.check(&limits) {
+        Ok(checked) if checked.has_keyless && wants_keys => {
+            return Err(refused_records(&batch, &limits, true, partition));
+        }
+        Ok(checked) => checked,
+        Err(BatchError::Timestamp) => return Err(refused_records(&batch, &limits, wants_keys, partition)),
+        Err(other) => return Err(refused_batch(other)),
+    };
     if let CompressionType::Fixed(codec) = config.compression_type
         && header.compression() != Ok(codec)
     {
@@ -70,7 +87,7 @@ fn check_size(batch: &Batch, config: &TopicConfig) -> Result<(), AppendRefused> 
     let (size, most) = (batch.size() as u64, u64::from(config.message_bytes_max));
     if size > most {
         let message = format!("The record batch size is {size} bytes, which exceeds the maximum of {most}");
-        return Err(refused(ErrorCode::MessageTooLarge, message));
+        return Err(AppendRefused::new(ErrorCode::MessageTooLarge, message));
     }
     Ok(())
 }
@@ -103,14 +120,30 @@ fn compress_again(batch: &Batch, codec: Compression) -> Result<Batch, AppendRefu
     Ok(builder.finish(producer))
 }
 
-fn refused_batch(error: BatchError) -> AppendRefused {
-    AppendRefused {
-        error: error.code(),
-        record: error.record().map(|index| (index, error.why())),
-        message: Some(error.to_string()),
+/// The walk stops at the first record that is wrong. Only a batch that has one is read again, for all of them.
+fn refused_records(batch: &Batch, limits: &BatchLimits, wants_keys: bool, partition: &str) -> AppendRefused {
+    let untimely = BatchError::Timestamp.why();
+    let (mut wrong, mut has_untimely) = (Vec::new(), false);
+    let records = batch.records(limits.decompressed_bytes_max).into_iter().flatten().map_while(Result::ok);
+    for (index, record) in (0..).zip(records) {
+        let why = match record.key {
+            None if wants_keys => KEYLESS,
+            _ if limits.allows(record.timestamp) => continue,
+            _ => untimely,
+        };
+        has_untimely |= why == untimely;
+        if wrong.len() < RECORD_ERRORS_MAX {
+            wrong.push((index, why));
+        }
     }
+    // Without any, it was the header's kind of time, or a sum that no time can be.
+    let refused = match has_untimely || wrong.is_empty() {
+        true => refused_batch(BatchError::Timestamp),
+        false => AppendRefused::new(ErrorCode::InvalidRecord, format!("{KEYLESS} in topic partition {partition}.")),
+    };
+    AppendRefused { records: wrong, ..refused }
 }
 
-fn refused(error: ErrorCode, message: impl Into<String>) -> AppendRefused {
-    AppendRefused { error, record: None, message: Some(message.into()) }
+fn refused_batch(error: BatchError) -> AppendRefused {
+    AppendRefused::new(error.code(), error.why())
 }

@@ -25,8 +25,8 @@ pub struct ProducedRow<'a> {
     pub base_offset: Offset,
     pub append_time: Timestamp,
     pub log_start: Offset,
-    /// Which record was wrong, and why; told from version 8 on, as are the words.
-    pub record: Option<(i32, &'a str)>,
+    /// Which records were wrong, and why; told from version 8 on, as are the words.
+    pub records: &'a [(i32, &'a str)],
     pub message: Option<&'a str>,
     /// Told from version 10 on (KIP-951).
     pub current_leader: Option<(BrokerId, LeaderEpoch)>,
@@ -67,8 +67,8 @@ impl ProduceAnswerWriter {
             writer.put_i64(row.log_start);
         }
         if self.version >= 8 {
-            writer.put_count(Some(usize::from(row.record.is_some())));
-            if let Some((index, why)) = row.record {
+            writer.put_count(Some(row.records.len()));
+            for &(index, why) in row.records {
                 writer.put_i32(index);
                 writer.put_string(why);
                 writer.put_no_tags();
@@ -107,17 +107,17 @@ mod tests {
     use kafka_wire_core::{ApiVersion, KafkaEncode, StrBytes};
     use proptest::prelude::*;
 
-    type Row = (i32, i16, (i64, i64, i64), Option<(i32, String)>, Option<String>, Option<(i32, i32)>);
+    type Row = (i32, i16, (i64, i64, i64), Vec<(i32, &'static str)>, Option<String>, Option<(i32, i32)>);
 
     fn row(row: &Row) -> ProducedRow<'_> {
-        let (partition, error, (base_offset, append_time, log_start), record, message, leader) = row;
+        let (partition, error, (base_offset, append_time, log_start), records, message, leader) = row;
         ProducedRow {
             partition: *partition,
             error: *error,
             base_offset: *base_offset,
             append_time: Timestamp(*append_time),
             log_start: *log_start,
-            record: record.as_ref().map(|(index, why)| (*index, &**why)),
+            records,
             message: message.as_deref(),
             current_leader: leader.map(|(id, epoch)| (BrokerId(id), epoch)),
         }
@@ -179,9 +179,9 @@ mod tests {
         if version >= 8 {
             theirs.error_message = row.message.map(StrBytes::from);
             theirs.record_errors = row
-                .record
-                .into_iter()
-                .map(|(index, why)| {
+                .records
+                .iter()
+                .map(|&(index, why)| {
                     let mut error = generated::BatchIndexAndErrorMessage::default();
                     error.batch_index = index;
                     error.batch_index_error_message = Some(StrBytes::from(why));
@@ -202,7 +202,7 @@ mod tests {
                     any::<i32>(),
                     any::<i16>(),
                     any::<(i64, i64, i64)>(),
-                    prop::option::of((any::<i32>(), "[a-z ]{0,9}")),
+                    prop::collection::vec((any::<i32>(), prop::sample::select(&["", "no key"][..])), 0..3),
                     prop::option::of("[a-z ]{0,200}"),
                     prop::option::of((0..9, any::<i32>())),
                 ), 0..4),

@@ -4,8 +4,13 @@ use std::{num::NonZeroU32, time::Duration};
 
 use ottla_core::{
     config::{BrokerConfig, ConfigError},
+    effect::Address,
+    ids::BrokerId,
     node::cluster::ClusterOptions,
 };
+
+/// Where clients are sent, if not to where the broker listens: to a proxy, a port that is forwarded, another name of this machine.
+const ADVERTISED: &str = "advertised.listeners";
 
 type SetInQuorum = fn(&mut ClusterOptions, u64);
 
@@ -27,12 +32,8 @@ const COARSE: [(&str, &str, i64); 4] = [
 ];
 
 /// Kafka's names that tests commonly set, and that change nothing here which a client could see (decision 18).
-const INERT: [&str; 20] = [
+const INERT: [&str; 16] = [
     "controller.socket.timeout.ms",
-    "group.consumer.max.heartbeat.interval.ms",
-    "group.consumer.max.session.timeout.ms",
-    "group.consumer.min.heartbeat.interval.ms",
-    "group.consumer.min.session.timeout.ms",
     "group.coordinator.append.linger.ms",
     "log.cleaner.threads",
     "log.flush.interval.ms",
@@ -54,9 +55,8 @@ const INERT: [&str; 20] = [
 const ALWAYS: [&str; 3] = ["controlled.shutdown.enable", "delete.topic.enable", "log.cleaner.enable"];
 
 /// What the host is told in another way, and how.
-const OTHERWISE: [(&str, &str); 6] = [
+const OTHERWISE: [(&str, &str); 5] = [
     ("listeners", "it listens on 127.0.0.1, where --port says"),
-    ("advertised.listeners", "it listens on 127.0.0.1, where --port says"),
     ("log.dir", "records are kept where --data says"),
     ("log.dirs", "records are kept where --data says"),
     ("controller.quorum.voters", "the quorum is as --brokers and --controllers say"),
@@ -82,11 +82,35 @@ pub fn broker_config(properties: &[(String, String)]) -> Result<BrokerConfig, Co
             Some(_) if value.trim().eq_ignore_ascii_case("true") => {}
             Some(name) => return Err(ConfigError::InvalidValue { name, why: "it is always true".to_owned() }),
             None if is_inert(name) || COARSE.iter().any(|(coarse, ..)| coarse == name) => {}
+            None if name == ADVERTISED => drop(listener(value)?),
             None if of_quorum(name, value)?.is_some() => {}
             None => config.set(name, value)?,
         }
     }
     Ok(config)
+}
+
+/// Where clients are told that a broker is, which listens at `own`. The properties are of the first, and the others' ports follow its;
+/// port 0 is the one listened at. `broker_config` has refused those that cannot be.
+pub(super) fn advertised(properties: &[(String, String)], broker: BrokerId, own: Address) -> Address {
+    let said = properties.iter().rfind(|(name, _)| name == ADVERTISED).and_then(|(_, value)| listener(value).ok());
+    match said {
+        Some(Address { host, port: 0 }) => Address { host, ..own },
+        Some(Address { host, port }) => Address { host, port: port.saturating_add(broker.0.saturating_sub(1) as u16) },
+        None => own,
+    }
+}
+
+fn listener(value: &str) -> Result<Address, ConfigError> {
+    let parse = || {
+        let (host, port) = value.trim().strip_prefix("PLAINTEXT://")?.rsplit_once(':')?;
+        let host = host.strip_prefix('[').and_then(|host| host.strip_suffix(']')).unwrap_or(host);
+        let is_name = host.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-._:%".contains(&byte));
+        (is_name && (1..=253).contains(&host.len()))
+            .then_some(Address { host: host.to_owned(), port: port.parse().ok()? })
+    };
+    let why = "it is one listener, PLAINTEXT://HOST:PORT; the other brokers' ports follow".to_owned();
+    parse().ok_or(ConfigError::InvalidValue { name: ADVERTISED, why })
 }
 
 /// Sets what the properties say of the quorum. `broker_config` has refused those that cannot be.
@@ -114,9 +138,12 @@ pub fn is_inert(name: &str) -> bool {
 mod tests {
     use super::*;
 
+    fn owned(properties: &[(&str, &str)]) -> Vec<(String, String)> {
+        properties.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned())).collect()
+    }
+
     fn of(properties: &[(&str, &str)]) -> Result<BrokerConfig, String> {
-        let owned: Vec<_> = properties.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned())).collect();
-        broker_config(&owned).map_err(|why| why.to_string())
+        broker_config(&owned(properties)).map_err(|why| why.to_string())
     }
 
     #[test]
@@ -136,6 +163,38 @@ mod tests {
         assert_eq!([options.quorum.fetch_timeout, options.quorum.fetch_wait], [400, 100].map(Duration::from_millis));
         assert_eq!(of(&[(name, "400")]), Ok(BrokerConfig::default()));
         assert_eq!(of(&[(name, "0")]).unwrap_err(), format!("{name}: it is a number from 1 to 4294967295"));
+    }
+
+    #[test]
+    fn each_name_sets_its_own_part_of_the_quorum() {
+        let mut options = ClusterOptions::new(Default::default(), crate::host::address_of(([127, 0, 0, 1], 1).into()));
+        let properties = [
+            ("controller.quorum.election.backoff.max.ms", "11"),
+            ("controller.quorum.election.timeout.ms", "12"),
+            ("controller.quorum.request.timeout.ms", "16"),
+            ("metadata.log.max.record.bytes.between.snapshots", "14"),
+        ];
+        set_quorum(&mut options, &owned(&properties));
+        let quorum = options.quorum;
+        let times = [quorum.election_backoff_max, quorum.election_timeout, quorum.request_timeout, quorum.fetch_wait];
+        assert_eq!((times, options.snapshot_bytes), ([11, 12, 16, 4].map(Duration::from_millis), 14));
+    }
+
+    #[test]
+    fn clients_are_sent_where_it_is_said() {
+        let told = |listener: &str, broker| {
+            let properties = [(ADVERTISED, listener)];
+            of(&properties)?;
+            let own = Address { host: "127.0.0.1".to_owned(), port: 7 };
+            let Address { host, port } = advertised(&owned(&properties), BrokerId(broker), own);
+            Ok::<_, String>(format!("{host} {port}"))
+        };
+        assert_eq!(told("PLAINTEXT://proxy:9092", 1).unwrap(), "proxy 9092");
+        assert_eq!(told("PLAINTEXT://[::1]:9092", 3).unwrap(), "::1 9094");
+        assert_eq!(told("PLAINTEXT://localhost:0", 3).unwrap(), "localhost 7");
+        for wrong in ["proxy:1", "SSL://proxy:1", "PLAINTEXT://:1", "PLAINTEXT://a:65536", "PLAINTEXT://a:1,B://b:2"] {
+            assert!(told(wrong, 1).unwrap_err().contains("PLAINTEXT://HOST:PORT"), "{wrong}");
+        }
     }
 
     #[test]

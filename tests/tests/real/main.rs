@@ -6,11 +6,11 @@
 mod brokers;
 mod input;
 mod tools;
-mod with_confluent;
 mod with_franz_go;
 mod with_kafka;
 mod with_kafkajs;
 mod with_kcat;
+mod with_python;
 
 use ottla_tests::effort::Effort;
 

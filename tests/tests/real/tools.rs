@@ -49,14 +49,14 @@ fn archive_classes() -> PathBuf {
     archive
 }
 
-/// A program in Python, with confluent-kafka to import.
+/// A program in Python, with its clients of Kafka to import.
 pub fn python(program: &Path) -> Command {
     static PYTHON: LazyLock<PathBuf> = LazyLock::new(|| {
         needed(tools::kept(
-            tools::folder("confluent-kafka"),
-            "confluent-kafka/requirements.txt",
+            tools::folder("python"),
+            "python/requirements.txt",
             |dir, requirements| {
-                println!("fetching confluent-kafka from PyPI");
+                println!("fetching clients from PyPI");
                 let python = tools::found("python3", "OTTLA_PYTHON", "--version", "python3-venv")?;
                 run(Command::new(python).args(["-m", "venv"]).arg(dir), b"").success()?;
                 let mut pip = Command::new(dir.join("bin/python"));

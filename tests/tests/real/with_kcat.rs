@@ -135,6 +135,21 @@ fn a_topic_is_made_by_the_first_who_sends_to_it() {
     host.stop();
 }
 
+#[test]
+fn many_segments_that_compaction_has_emptied_are_read_past() {
+    let host = Program::start(HOST, &["--port", "0", "--config", "log.cleaner.backoff.ms=50"]);
+    let configs = [("cleanup.policy", "compact"), ("segment.bytes", "100"), ("min.cleanable.dirty.ratio", "0")];
+    let created = RawClient::connect(host.address()).unwrap().ask(&frames::create_topic(1, TOPIC, 1, &configs));
+    assert_eq!(frames::created(created.unwrap()), 0);
+    let lines: String = (0..100).map(|value| format!("key:{value}\n")).collect();
+    run(&mut kcat_at(host.address(), &["-P", "-K:", "-X", "batch.num.messages=1"]), lines.as_bytes()).expect_success();
+    let given_up_at = Instant::now() + Duration::from_secs(60);
+    while read(host.address(), " ") != b"98 99 " {
+        assert!(Instant::now() < given_up_at, "it is not compacted");
+    }
+    host.stop();
+}
+
 /// A member of a group that writes every value it reads to `file`, a line each.
 fn member(address: SocketAddr, file: &Path) -> Child {
     let mut command = kcat();

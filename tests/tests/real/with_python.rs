@@ -1,11 +1,12 @@
-//! confluent-kafka, which is librdkafka in Python: groups of three by both protocols, and transactions.
+//! Clients in Python. confluent-kafka, which is librdkafka: groups of three by both protocols, and transactions. kafka-python and
+//! aiokafka, which write their frames themselves.
 
 use std::{path::Path, process::Command};
 
 use crate::{brokers::said_with_three, tools::python};
 
 fn program(name: &str) -> Command {
-    python(&Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/real/with_confluent").join(name))
+    python(&Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/real/with_python").join(name))
 }
 
 #[test]
@@ -36,4 +37,14 @@ fn transactions_are_read_whole_or_not_at_all() {
 #[test]
 fn all_topics_are_listed() {
     assert_eq!(said_with_three(program("topics.py"), &[]), "2\n");
+}
+
+#[test]
+fn kafka_python_goes_on_where_its_group_was() {
+    assert_eq!(said_with_three(program("kafka_python.py"), &[]), "first second\n");
+}
+
+#[test]
+fn aiokafka_reads_what_it_committed() {
+    assert_eq!(said_with_three(program("asynchronous.py"), &[]), "committed\n");
 }

@@ -20,7 +20,7 @@ use kafka_wire_core::StrBytes;
 
 use super::{
     Ask, Handled,
-    describe_configs::{BROKER_RESOURCE, TOPIC_RESOURCE, resource_key},
+    describe_configs::{BROKER_RESOURCE, GROUP_RESOURCE, TOPIC_RESOURCE, resource_key},
     incremental_alter_configs::{Row, decide_rows},
     named_twice,
 };
@@ -42,12 +42,14 @@ impl Topics {
         request: AlterConfigsRequest,
     ) -> Handled {
         let edits = as_edits(&request, |resource| {
+            let name = &*resource.resource_name;
             let set = match resource.resource_type {
-                TOPIC_RESOURCE => self.catalog.topic_named(&resource.resource_name).map(|topic| &topic.overrides),
-                BROKER_RESOURCE => Some(self.catalog.broker_overrides()),
+                TOPIC_RESOURCE => self.catalog.topic_named(name).map(|topic| topic.overrides.clone()),
+                GROUP_RESOURCE => Some(self.catalog.group_overrides(name)),
+                BROKER_RESOURCE => Some(self.catalog.broker_overrides().clone()),
                 _ => None,
             };
-            set.into_iter().flat_map(|set| set.keys().cloned()).collect()
+            set.unwrap_or_default().keys().cloned().collect()
         });
         self.alter_configs(turn, ask, &edits, response)
     }

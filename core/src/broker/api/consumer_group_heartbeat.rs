@@ -73,7 +73,7 @@ impl Groups {
         });
         match beaten {
             Ok(beaten) => self.after_commit(turn, ask, |error| match error {
-                None => response(&beaten, topics.catalog.config.consumer_heartbeat_interval),
+                None => response(&beaten, topics.catalog.group_config(&request.group_id).heartbeat_interval),
                 Some(error) => {
                     let mut refused = ConsumerGroupHeartbeatResponse::default();
                     refused.error_code = error.code();

@@ -6,14 +6,16 @@
 //!   go. Above the high watermark, or below -1, it is OFFSET_OUT_OF_RANGE; below the log's start nothing happens.
 //! - A topic that is compacted, and deletes nothing by retention, keeps its records: POLICY_VIOLATION.
 //! - The answer tells where each log begins, and waits in `wait/delete_records` until that is durable and so on every live
-//!   replica, no longer than the client's timeout.
+//!   replica, no longer than the client's timeout. A timeout of 0 waits for no replica: where none is behind, storage has its time.
 //!
 //! Versions
 //! - 2 flexible
 //!
 //! Differs from Kafka
 //! - Kafka writes the new start down within a minute: a crash may bring deleted records back there.
-//! - With a timeout of 0 storage has no time: what is moved is REQUEST_TIMED_OUT, and moved all the same.
+//! - Where storage is slower than the timeout, what is moved is REQUEST_TIMED_OUT, and moved all the same.
+
+use std::time::Duration;
 
 use kafka_wire::{
     DeleteRecordsRequest, DeleteRecordsResponse,
@@ -32,8 +34,12 @@ use crate::{
     ids::*,
     replica::Partition,
     sorted::SortedMap,
+    time,
     turn::Turn,
 };
+
+/// Storage answers long before this, or is given up.
+const STORAGE_PATIENCE: Duration = Duration::from_secs(60);
 
 impl Topics {
     pub(in crate::broker) fn on_delete_records(
@@ -44,7 +50,7 @@ impl Topics {
         waits: &mut DeleteRecordsWaits,
     ) -> Handled {
         let mut response = DeleteRecordsResponse::default();
-        let mut moved = Vec::new();
+        let (mut moved, mut is_replica_behind) = (Vec::new(), false);
         for (topic, partitions) in by_partition(&request.topics) {
             let mut told = DeleteRecordsTopicResult::default();
             told.name = topic.clone();
@@ -55,6 +61,7 @@ impl Topics {
                     Ok((id, start)) => {
                         row.low_watermark = start;
                         let low = self.partitions.get(id).map_or(start, Partition::low_watermark);
+                        is_replica_behind |= low < start;
                         if low.min(self.dir.durable_log_start(id)) < start {
                             let place = (response.topics.len() as u32, told.partitions.len() as u32);
                             moved.push(MovedStart { id, start, place });
@@ -70,7 +77,11 @@ impl Topics {
             true => ask.reply(&response),
             false => {
                 self.dir.await_log_starts();
-                waits.park(turn, Deletion { ask, response, moved }, request.timeout_ms)
+                let timeout = match request.timeout_ms {
+                    ..=0 if !is_replica_behind => STORAGE_PATIENCE,
+                    asked => time::span(asked),
+                };
+                waits.park(turn, Deletion { ask, response, moved }, timeout)
             }
         }
     }

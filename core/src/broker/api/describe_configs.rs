@@ -1,7 +1,7 @@
 //! DescribeConfigs (key 32, versions 1–4)
 //!
 //! Behaviour
-//! - Tells what a topic or this broker is told, where each value comes from, and on request what lies under it.
+//! - Tells what a topic, a group or this broker is told, where each value comes from, and on request what lies under it.
 //! - Keys that are named filter; a null list or an empty one asks for all. Names that do not exist are left out.
 //! - The broker's empty name means what is set for all brokers, and nothing else. A broker on its own has nothing of that.
 //!
@@ -10,7 +10,7 @@
 //!
 //! Differs from Kafka
 //! - Only configs that Ottla honours are there, and of a topic those that are kept without effect.
-//! - Groups, client metrics and loggers have no configs: INVALID_REQUEST.
+//! - Client metrics and loggers have no configs: INVALID_REQUEST. A group has its session timeout and its heartbeat interval.
 //! - `log.retention.ms`, `log.roll.ms` and `log.roll.jitter.ms` have defaults; Kafka's are null, and those in hours count.
 //! - `min.insync.replicas` is by default what it is by default: Kafka sets it for the cluster when it learns of eligible
 //!   leader replicas (KIP-966).
@@ -27,7 +27,7 @@ use kafka_wire_core::StrBytes;
 use super::{Ask, Handled, Named};
 use crate::{
     broker::Topics,
-    config::{BrokerConfig, ConfigRow, InertConfig, TopicConfig, value::Kind},
+    config::{BrokerConfig, ConfigRow, GroupConfig, InertConfig, TopicConfig, value::Kind},
     controller::{Catalog, Refused, Topic, catalog::check_topic_name, image::ConfigResource},
     error::ErrorCode,
     turn::Turn,
@@ -36,6 +36,7 @@ use crate::{
 /// `ConfigResource.Type`.
 pub(super) const TOPIC_RESOURCE: i8 = 2;
 pub(super) const BROKER_RESOURCE: i8 = 4;
+pub(super) const GROUP_RESOURCE: i8 = 32;
 
 /// Where a value comes from (`DescribeConfigsResponse.ConfigSource`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -45,6 +46,7 @@ pub(super) enum ConfigSource {
     DynamicDefaultBroker = 3,
     StaticBroker = 4,
     Default = 5,
+    DynamicGroup = 8,
 }
 
 /// What a value is and under which name it was set, from the top down: the first is the one that holds.
@@ -114,6 +116,13 @@ impl Topics {
                 let told = rows.filter(|(row, layers)| !row.name.ends_with("throttled.rate") || layers.len() > 1);
                 Ok(told.map(|(row, layers)| tell.row(row, layers)).collect())
             }
+            GROUP_RESOURCE if name.is_empty() => {
+                Err(Refused::new(ErrorCode::InvalidRequest, "Group name must not be empty"))
+            }
+            GROUP_RESOURCE => {
+                let rows = GroupConfig::ROWS.iter().filter(|row| is_asked(row.name));
+                Ok(rows.map(|row| tell.row(row, group_layers(catalog, name, row.name))).collect())
+            }
             other => {
                 let why = format!("Unsupported resource type: {other}");
                 Err(Refused::new(ErrorCode::InvalidRequest, why))
@@ -169,6 +178,12 @@ fn topic_layers(catalog: &Catalog, topic: &Topic, name: &'static str) -> Layers 
         }
     };
     set.into_iter().chain(under).collect()
+}
+
+fn group_layers(catalog: &Catalog, group: &str, name: &'static str) -> Layers {
+    let set = catalog.group_overrides(group).remove(name).map(|value| (ConfigSource::DynamicGroup, name, value));
+    let under = GroupConfig::synonym(name).map(|synonym| broker_layers(catalog, synonym));
+    set.into_iter().chain(under.unwrap_or_default()).collect()
 }
 
 fn inert_layers(topic: &Topic, row: &ConfigRow<InertConfig>) -> Layers {

@@ -8,6 +8,7 @@
 //! - An offset up to the log's end is answered with nothing; below the log's start or above its end it is OFFSET_OUT_OF_RANGE.
 //! - With less than the asked bytes, and no partition in error, it waits in `wait/fetch` up to the asked time.
 //! - A partition that has more than its share of the answer counts with all of that share, though only whole batches are sent.
+//! - A consumer finds holes where compaction has left nothing, however many segments they span; replicas get the placeholders.
 //! - Batches that are not in memory are loaded first; such an answer does not wait for more.
 //! - In a session (KIP-227) only partitions with something new are told, and only those to which something happened are read.
 //! - Who does not lead the partition, or in another epoch, says who does and where that broker is (KIP-951).

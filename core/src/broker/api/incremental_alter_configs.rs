@@ -1,8 +1,9 @@
 //! IncrementalAlterConfigs (key 44, versions 0–1)
 //!
 //! Behaviour
-//! - Sets, unsets, appends to and subtracts from the configs of topics and of brokers (KIP-339). All edits of one
+//! - Sets, unsets, appends to and subtracts from the configs of topics, groups and brokers (KIP-339). All edits of one
 //!   resource are made or none; a resource that is named twice is refused.
+//! - A group need not exist, and keeps its configs when it is deleted. A member goes by them from its next heartbeat on (KIP-848).
 //! - A list that is not set is appended to, and subtracted from, as its default is.
 //! - The answer waits until storage has the change.
 //! - With `validate_only` everything is checked and nothing done.
@@ -14,7 +15,8 @@
 //! - A broker on its own takes no defaults for all brokers (the broker's empty name).
 //! - Configs that no client sees at work (`flush.ms`, `preallocate`, `index.interval.bytes` …) are kept and change nothing.
 //! - `max.decompressed.message.bytes` and `errors.deadletterqueue.group.enable` are INVALID_CONFIG.
-//! - Groups, client metrics and loggers have no configs: INVALID_REQUEST.
+//! - Client metrics and loggers have no configs: INVALID_REQUEST. A group has its session timeout and its heartbeat interval.
+//! - Of 10,000 groups at most configs are kept, and of none whose id has more than 1,000 bytes: POLICY_VIOLATION.
 //! - Segments may be as small as 1 byte, and IO threads up to 10,000; Kafka wants 1 MiB, and at most twice as many as before.
 //! - A config of a broker that is not known is refused; Kafka keeps whatever a broker is told.
 //! - An operation that does not exist is INVALID_REQUEST; there Kafka is at a loss (UNKNOWN_SERVER_ERROR).
@@ -28,8 +30,7 @@ use kafka_wire_core::{KafkaEncode, StrBytes};
 
 use super::{
     Ask, Handled,
-    describe_configs::{BROKER_RESOURCE, TOPIC_RESOURCE},
-    describe_configs::{ResourceName, resource_key},
+    describe_configs::{BROKER_RESOURCE, GROUP_RESOURCE, ResourceName, TOPIC_RESOURCE, resource_key},
     named_twice,
 };
 use crate::{
@@ -104,6 +105,8 @@ impl Topics {
             }
             TOPIC_RESOURCE if validate_only => drop(self.catalog.plan_topic_configs(name, &edits)?),
             TOPIC_RESOURCE => changes.extend(self.catalog.configure_topic(name, &edits)?),
+            GROUP_RESOURCE if validate_only => drop(self.catalog.plan_group_configs(name, &edits)?),
+            GROUP_RESOURCE => changes.extend(self.catalog.configure_group(name, &edits)?),
             BROKER_RESOURCE => {
                 check_altered_broker(&self.catalog, name)?;
                 match validate_only {

@@ -9,7 +9,7 @@
 //! - 0 client metrics alone (KIP-714) · 1 types
 //!
 //! Differs from Kafka
-//! - Groups and client metrics can have no configs yet; what a metadata log has of them is named all the same.
+//! - Client metrics can have no configs yet; what a metadata log has of them is named all the same.
 
 use kafka_wire::{
     ListConfigResourcesRequest, ListConfigResourcesResponse, list_config_resources_response::ConfigResource,
@@ -18,16 +18,15 @@ use kafka_wire_core::StrBytes;
 
 use super::{
     Ask, Handled,
-    describe_configs::{BROKER_RESOURCE, TOPIC_RESOURCE},
+    describe_configs::{BROKER_RESOURCE, GROUP_RESOURCE, TOPIC_RESOURCE},
 };
-use crate::{broker::Topics, error::ErrorCode, turn::Turn};
+use crate::{broker::Topics, controller::image::ResourceKind, error::ErrorCode, turn::Turn};
 
 /// `ConfigResource.Type`.
 const BROKER_LOGGER: i8 = 8;
 const CLIENT_METRICS: i8 = 16;
-const GROUP: i8 = 32;
 
-const TYPES: [i8; 5] = [TOPIC_RESOURCE, BROKER_RESOURCE, BROKER_LOGGER, CLIENT_METRICS, GROUP];
+const TYPES: [i8; 5] = [TOPIC_RESOURCE, BROKER_RESOURCE, BROKER_LOGGER, CLIENT_METRICS, GROUP_RESOURCE];
 
 impl Topics {
     pub(in crate::broker) fn on_list_config_resources(
@@ -62,11 +61,7 @@ impl Topics {
             BROKER_RESOURCE | BROKER_LOGGER => {
                 self.catalog.told_brokers().into_iter().map(|broker| broker.id.to_string()).collect()
             }
-            _ => {
-                let set = self.catalog.image().into_iter().flat_map(|image| image.configs().iter());
-                let of_kind = set.filter(|(resource, _)| resource.kind as i8 == kind);
-                of_kind.map(|(resource, _)| resource.name.to_string()).collect()
-            }
+            _ => ResourceKind::from_number(kind).map(|kind| self.catalog.configured(kind)).unwrap_or_default(),
         }
     }
 }

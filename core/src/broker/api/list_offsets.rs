@@ -4,6 +4,7 @@
 //! - Tells of each partition the first offset (-2), the one that the next record gets (-1), the first record at or after
 //!   a time, or the first with the largest time (-3). What lies at or beyond the high watermark is not told: -1 and -1.
 //!   Readers of committed records see no further than to the first transaction that is open.
+//! - Who has a replica id but -1 sees up to the log's end. Brokers do not come here, but kafka-python says 0.
 //! - A search for a time that needs bytes from storage waits in `wait/list_offsets`.
 //! - There is no tiered storage: what is local begins where the log does (-4), nothing is tiered (-5) and nothing is on
 //!   its way there (-6).
@@ -18,8 +19,6 @@
 //! - 9 tiered (KIP-1005) · 10 timeout · 11 on its way to be tiered (KIP-1023)
 //!
 //! Differs from Kafka
-//! - Brokers do not come here: a replica id is refused with TOPIC_AUTHORIZATION_FAILED, as by a Kafka whose client
-//!   lacks ClusterAction. The debugging replica (-2) sees the log's end, as there.
 //! - A partition that is named twice is refused at each of its places; Kafka refuses it once.
 //! - A search for a time goes on in the next segment where its records are deleted or compacted away; Kafka finds nothing then.
 
@@ -40,7 +39,7 @@ use crate::{
     error::ErrorCode,
     ids::*,
     log::TimestampSearch,
-    replica::Partition,
+    replica::{Partition, Sight},
     sorted::SortedMap,
     time::Timestamp,
     turn::Turn,
@@ -98,8 +97,7 @@ impl Topics {
                 match looked {
                     Ok((id, TimestampSearch::Load { .. })) => {
                         let place = (response.topics.len() as u32, told.partitions.len() as u32);
-                        let is_committed = request.isolation_level == READ_COMMITTED;
-                        cold.push_back(ColdSearch { id, place, timestamp: asked.timestamp, is_committed });
+                        cold.push_back(ColdSearch { id, place, timestamp: asked.timestamp, sight: sight(&request) });
                     }
                     Ok((_, found)) => tell(ask, &mut row, &found),
                     Err(error) => row.error_code = refuse(turn, ask, error),
@@ -122,17 +120,14 @@ impl Topics {
     ) -> Result<(TopicPartition, TimestampSearch), ErrorCode> {
         let partition = self.readable(topic, asked.partition_index)?;
         partition.check_leader_epoch(asked.current_leader_epoch)?;
-        let (replica_id, is_committed) = (request.replica_id, request.isolation_level == READ_COMMITTED);
+        let sight = sight(request);
         let at = |offset, leader_epoch| TimestampSearch::Found { timestamp: Timestamp::NONE, offset, leader_epoch };
-        if replica_id == CONSUMER && asked.timestamp == LATEST && !partition.is_end_known() {
-            return Err(ErrorCode::OffsetNotAvailable);
-        }
         let found = match asked.timestamp {
-            LATEST if replica_id == CONSUMER => at(end(partition, is_committed), partition.leader_epoch()),
-            LATEST => at(partition.log().log_end_offset(), partition.leader_epoch()),
+            LATEST if is_unsure(partition, sight) => return Err(ErrorCode::OffsetNotAvailable),
+            LATEST => at(partition.end_of(sight), partition.leader_epoch()),
             EARLIEST | EARLIEST_LOCAL => at(partition.log().log_start_offset(), partition.start_epoch().unwrap_or(-1)),
             LATEST_TIERED | EARLIEST_PENDING_UPLOAD => TimestampSearch::NotFound,
-            timestamp => self.search(partition.id(), timestamp, is_committed)?,
+            timestamp => self.search(partition.id(), timestamp, sight)?,
         };
         Ok((partition.id(), found))
     }
@@ -142,14 +137,14 @@ impl Topics {
         &self,
         id: TopicPartition,
         timestamp: i64,
-        is_committed: bool,
+        sight: Sight,
     ) -> Result<TimestampSearch, ErrorCode> {
         let log = self.readable_by_id(id)?.log();
         let found = match timestamp {
             MAX_TIMESTAMP => log.search_max_timestamp(),
             time => log.search_timestamp(Timestamp(time)),
         };
-        self.visible(id, found, is_committed)
+        self.visible(id, found, sight)
     }
 
     /// What of a search's end a client may see.
@@ -157,18 +152,15 @@ impl Topics {
         &self,
         id: TopicPartition,
         found: TimestampSearch,
-        is_committed: bool,
+        sight: Sight,
     ) -> Result<TimestampSearch, ErrorCode> {
         let partition = self.readable_by_id(id)?;
         let seen = match found {
-            TimestampSearch::Found { offset, .. } if offset >= end(partition, is_committed) => {
-                TimestampSearch::NotFound
-            }
+            TimestampSearch::Found { offset, .. } if offset >= partition.end_of(sight) => TimestampSearch::NotFound,
             seen => seen,
         };
         match seen {
-            // The leader before this one may have told of it.
-            TimestampSearch::NotFound if !partition.is_end_known() => Err(ErrorCode::OffsetNotAvailable),
+            TimestampSearch::NotFound if is_unsure(partition, sight) => Err(ErrorCode::OffsetNotAvailable),
             seen => Ok(seen),
         }
     }
@@ -180,9 +172,17 @@ pub(in crate::broker) fn refuse(turn: &mut Turn<'_>, ask: Ask, error: ErrorCode)
     ask.refuse(turn, if is_unknown { ErrorCode::LeaderNotAvailable } else { error })
 }
 
-/// Where a consumer's sight ends.
-fn end(partition: &Partition, is_committed: bool) -> Offset {
-    if is_committed { partition.last_stable_offset() } else { partition.high_watermark() }
+fn sight(request: &ListOffsetsRequest) -> Sight {
+    match (request.replica_id, request.isolation_level) {
+        (CONSUMER, READ_COMMITTED) => Sight::Committed,
+        (CONSUMER, _) => Sight::Uncommitted,
+        _ => Sight::All,
+    }
+}
+
+/// Whether the leader before this one may have told of more. The log's end is never in doubt.
+fn is_unsure(partition: &Partition, sight: Sight) -> bool {
+    sight != Sight::All && !partition.is_end_known()
 }
 
 fn check(
@@ -197,8 +197,6 @@ fn check(
     };
     if !matches!(request.isolation_level, READ_UNCOMMITTED | READ_COMMITTED) {
         Err(ErrorCode::UnknownServerError)
-    } else if request.replica_id >= 0 {
-        Err(ErrorCode::TopicAuthorizationFailed)
     } else if is_twice {
         Err(ErrorCode::InvalidRequest)
     } else if since.is_none_or(|since| ask.version < since) {

@@ -9,6 +9,7 @@
 //! - A batch that an idempotent producer sent before is not kept again; its first offset is answered, as late as it was.
 //! - Before the first batch of a transaction is taken its coordinator is asked about the partition, or is to add it from version
 //!   12 on (KIP-890).
+//! - A batch that is refused for records without a key, or for their times, is told with each of them (KIP-467).
 //! - Who does not lead the partition says who does, and where that broker is (KIP-951).
 //!
 //! Versions
@@ -25,7 +26,7 @@
 //! - OUT_OF_ORDER_SEQUENCE_NUMBER where a log's very first batch does not begin at sequence 0. Kafka 4.4 takes it, and then never
 //!   the batch that it has overtaken (KAFKA-15591, mended for 4.5).
 //! - A transactional batch of an epoch that is yet to come leaves no trace. After one, Kafka may want the producer's next at sequence 0.
-//! - A refusal has more to say: in words, and of the first wrong record only. It does not tell where the log begins.
+//! - A refusal has words of its own, and has some where Kafka's has none. Of a request 10,000 wrong records are named at most.
 //! - acks=1 waits for a commit to storage in `wait/produce` where Kafka's thread would block.
 
 use std::sync::Arc;
@@ -47,7 +48,7 @@ use crate::{
     ids::*,
     log::{Appended, Origin},
     record::{Batch, BatchError, BatchHeader, Compression},
-    replica::{AppendRefused, Partition},
+    replica::{AppendRefused, Partition, RECORD_ERRORS_MAX},
     time::Timestamp,
     trace::event::CloseReason,
     turn::Turn,
@@ -83,6 +84,7 @@ struct Produced {
     result: Result<Appended, AppendRefused>,
     /// What its producer asked for did not happen after the append. The offset is told all the same.
     failed: Option<ErrorCode>,
+    /// Where the log began when it took the batch.
     log_start: Offset,
     /// Who leads it, where this broker does not.
     leader: Option<Box<CurrentLeader>>,
@@ -182,18 +184,18 @@ impl Topics {
         let terms = Terms { acks, has_transactional_id: transactional_id.is_some(), verified };
         let (keeps, hot_before) = (Keeps::of(&topics, frame_bytes), self.dir.hot_bytes());
         let mut answer = ProduceAnswer { topics: Vec::with_capacity(topics.len()) };
-        let mut awaited = Vec::new();
+        let (mut awaited, mut errors_left) = (Vec::new(), RECORD_ERRORS_MAX);
         for ProduceTopic { name, id, partitions } in topics {
             let mut produced = Vec::with_capacity(partitions.len());
             for sent in partitions {
                 let place = Place(answer.topics.len() as u32, produced.len() as u32);
                 let partition = sent.partition;
                 let found = self.find(&name, TopicId(id.to_bytes())).map(|topic| topic.id);
-                let result = found
+                let mut result = found
                     .map_err(AppendRefused::from)
                     .and_then(|topic| self.append_sent(turn, ask, terms, topic, keeps.records(sent)));
                 let (mut log_start, mut leader) = (-1, None);
-                match (&result, found) {
+                match (&mut result, found) {
                     (Ok(appended), Ok(topic)) => {
                         let id = TopicPartition { topic, partition };
                         log_start = self.partitions.get(id).map_or(-1, |found| found.log().log_start_offset());
@@ -201,6 +203,8 @@ impl Topics {
                     }
                     (Err(refused), topic) => {
                         ask.refuse(turn, refused.error);
+                        refused.records = refused.records.iter().copied().take(errors_left).collect();
+                        errors_left -= refused.records.len();
                         let topic = topic.ok().filter(|_| refused.error == ErrorCode::NotLeaderOrFollower);
                         leader = topic.map(|topic| Box::new(self.current_leader(TopicPartition { topic, partition })));
                     }
@@ -252,14 +256,15 @@ impl Topics {
         self.partition(id.topic, id.partition)?;
         let partition = self.partitions.get_mut(id).ok_or(ErrorCode::UnknownTopicOrPartition)?;
         if is_internal {
-            let message = "Cannot append to an internal topic".to_owned();
-            return Err(AppendRefused { message: Some(message), ..ErrorCode::InvalidTopicException.into() });
+            return Err(AppendRefused::new(ErrorCode::InvalidTopicException, "Cannot append to an internal topic"));
         }
+        let log_start = partition.log().log_start_offset();
         if acks == ACKS_ALL && !partition.has_enough_in_sync() {
-            return Err(ErrorCode::NotEnoughReplicas.into());
+            return Err(with_log_start(ErrorCode::NotEnoughReplicas.into(), log_start));
         }
-        let appended =
-            partition.append(turn, &mut self.dir, ask.request, (batch, Origin::Client(verified.guard(id))))?;
+        let appended = partition
+            .append(turn, &mut self.dir, ask.request, (batch, Origin::Client(verified.guard(id))))
+            .map_err(|refused| with_log_start(refused, log_start))?;
         self.touch(id);
         Ok(appended)
     }
@@ -296,9 +301,21 @@ struct Terms<'a> {
     verified: &'a Verified,
 }
 
+/// Kafka does not look at the log for what it expects to go wrong (`ReplicaManager.appendToLocalLog`).
+fn with_log_start(refused: AppendRefused, log_start: Offset) -> AppendRefused {
+    match refused.error {
+        ErrorCode::CorruptMessage
+        | ErrorCode::MessageTooLarge
+        | ErrorCode::RecordListTooLarge
+        | ErrorCode::NotLeaderOrFollower
+        | ErrorCode::KafkaStorageError => refused,
+        _ => AppendRefused { log_start, ..refused },
+    }
+}
+
 /// What the transaction's coordinator says against a batch, as producers understand it.
 fn unverified(version: i16, error: ErrorCode) -> AppendRefused {
-    let refused = |error, message: &str| AppendRefused { error, record: None, message: Some(message.to_owned()) };
+    let refused = |error, message: &str| AppendRefused::new(error, message);
     match error {
         ErrorCode::ProducerFenced => ErrorCode::InvalidProducerEpoch.into(),
         ErrorCode::TransactionAbortable if version < ABORTABLE_FROM => {
@@ -318,7 +335,7 @@ fn unverified(version: i16, error: ErrorCode) -> AppendRefused {
 
 /// The one batch a partition of a request carries (`ProduceRequest.validateRecords`).
 fn only_batch(version: i16, records: Option<Frame>) -> Result<Batch, AppendRefused> {
-    let refused = |error, message: &str| AppendRefused { error, record: None, message: Some(message.to_owned()) };
+    let refused = |error, message: &str| AppendRefused::new(error, message);
     let bytes = records.map(|records| records.to_bytes()).unwrap_or_default();
     let batch = Batch::parse(bytes).map_err(|why| match why {
         BatchError::Truncated => {
@@ -369,7 +386,7 @@ impl Produced {
                 base_offset: appended.base_offset,
                 append_time: appended.append_time.unwrap_or(never),
                 log_start: self.log_start,
-                record: None,
+                records: &[],
                 message: None,
                 current_leader,
             },
@@ -378,8 +395,8 @@ impl Produced {
                 error: refused.error.code(),
                 base_offset: nowhere,
                 append_time: never,
-                log_start: nowhere,
-                record: refused.record,
+                log_start: refused.log_start,
+                records: &refused.records,
                 message: refused.message.as_deref(),
                 current_leader,
             },

@@ -261,7 +261,7 @@ fn a_new_leader_does_not_say_that_there_is_no_record_before_it_knows() {
     let mut broker = broker(2, &[]);
     replicate(&mut broker, 2);
     elect(&mut broker, BrokerId(1));
-    let search = |broker: &TestBroker, time| broker.topics.search(PARTITION, time, false);
+    let search = |broker: &TestBroker, time| broker.topics.search(PARTITION, time, crate::replica::Sight::Uncommitted);
     assert!(matches!(search(&broker, 2), Ok(TimestampSearch::Found { offset: 1, .. })));
     assert_eq!(search(&broker, 3).err(), Some(ErrorCode::OffsetNotAvailable));
     assert_eq!(

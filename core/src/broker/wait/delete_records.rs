@@ -1,6 +1,8 @@
 //! DeleteRecords requests whose logs begin elsewhere from here on, until storage has that durable and every live replica's log
 //! begins there too.
 
+use std::time::Duration;
+
 use kafka_wire::{DeleteRecordsResponse, delete_records_response::DeleteRecordsPartitionResult};
 
 use super::Released;
@@ -13,7 +15,7 @@ use crate::{
     ids::*,
     log::CommitOutcome,
     purgatory::Purgatory,
-    time::{self, Instant},
+    time::Instant,
     trace::{Event, event::WaitReason},
     turn::Turn,
 };
@@ -76,10 +78,9 @@ impl Deletion {
 }
 
 impl DeleteRecordsWaits {
-    pub fn park(&mut self, turn: &mut Turn<'_>, deletion: Deletion, timeout_ms: i32) -> Handled {
+    pub fn park(&mut self, turn: &mut Turn<'_>, deletion: Deletion, timeout: Duration) -> Handled {
         turn.note(Event::RequestParked { request: deletion.ask.request, why: WaitReason::MetadataCommit });
-        let deadline = turn.now.monotonic + time::span(timeout_ms);
-        self.parked.park(deadline, Vec::new(), deletion);
+        self.parked.park(turn.now.monotonic + timeout, Vec::new(), deletion);
         Handled::Parked
     }
 

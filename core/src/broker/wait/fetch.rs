@@ -73,21 +73,32 @@ impl ColdFetch {
 
     fn take_records(&mut self, log: &Log, index: u32, range: ColdRange, loaded: Option<&Bytes>) {
         let records = loaded.map_or(Err(ErrorCode::KafkaStorageError), |bytes| Log::cut(&range, bytes.clone()));
-        self.is_stale |= records.as_ref().map_or(true, Frame::is_empty) && log.is_stale(&range);
-        if range.at_least_one && records.as_ref().is_ok_and(Frame::is_empty) {
-            self.fetching.loaded_in_vain.retain(|loaded| loaded.file != range.file);
-            self.fetching.loaded_in_vain.push(range.clone());
-            self.is_stale = true;
-        }
+        let next = records.as_ref().ok().and_then(|records| range.goes_on_at(records));
+        self.is_stale |= (next.is_some() || records.as_ref().map_or(true, Frame::is_empty)) && log.is_stale(&range);
         let Some(told) = self.found.partitions.get_mut(index as usize) else { return };
         match records {
-            Ok(records) => {
-                if let Some(aborted) = &mut told.aborted {
-                    *aborted = log.aborted_in(range.from, &records);
-                }
-                told.records = records;
+            Err(error) => (told.error, told.records) = (Some(error), Frame::default()),
+            // A placeholder stays only where nothing follows that may be read: the reader gets behind it, and waits there.
+            Ok(records) if !records.is_empty() && (range.at_least_one || next.is_none()) => told.records = records,
+            Ok(_) if range.at_least_one && told.records.is_empty() => {
+                self.fetching.loaded_in_vain.retain(|loaded| loaded.file != range.file);
+                self.fetching.loaded_in_vain.push(range.clone());
+                self.is_stale = true;
             }
-            Err(error) => told.error = Some(error),
+            Ok(_) => {}
+        }
+        if let (Some(next), Some(end)) = (next, range.sparse_to) {
+            // What the other partitions have loaded is kept: there may be many segments of nothing.
+            let bytes_max = self.found.give_back(&self.fetching, &range);
+            match log.read_sparse(next, end, (bytes_max, range.at_least_one)) {
+                Ok(read) => self.found.take(index, read),
+                Err(_) => self.is_stale = true,
+            }
+        }
+        if let Some(told) = self.found.partitions.get_mut(index as usize)
+            && let Some(aborted) = &mut told.aborted
+        {
+            *aborted = log.aborted_in(range.from, &told.records);
         }
     }
 
@@ -268,9 +279,10 @@ impl FetchWaits {
         for ColdFetch { fetching, found, is_stale, .. } in done {
             let ask = fetching.ask;
             turn.note(Event::RequestReleased { request: ask.request, expired });
-            let handled = match is_stale && !expired {
-                true => self.look(turn, topics, fetching),
-                false => self.reply(turn, topics, fetching, found),
+            let handled = match expired {
+                false if is_stale => self.look(turn, topics, fetching),
+                false if !found.cold.is_empty() => self.load(turn, topics, fetching, found),
+                _ => self.reply(turn, topics, fetching, found),
             };
             if !matches!(handled, Handled::Parked) {
                 released.push((ask, handled));

@@ -21,6 +21,7 @@ use crate::{
     ids::*,
     log::{ColdRange, TimestampSearch},
     purgatory::Purgatory,
+    replica::Sight,
     time::{Instant, Timestamp},
     trace::{Event, event::WaitReason},
     turn::Turn,
@@ -55,8 +56,7 @@ pub(in crate::broker) struct ColdSearch {
     pub place: (u32, u32),
     /// As asked.
     pub timestamp: i64,
-    /// What open transactions hold is not seen.
-    pub is_committed: bool,
+    pub sight: Sight,
 }
 
 impl OffsetSearch {
@@ -84,7 +84,7 @@ impl OffsetSearch {
             }
             self.cold.pop_front();
             let next = self.cold.front()?;
-            found = topics.search(next.id, next.timestamp, next.is_committed);
+            found = topics.search(next.id, next.timestamp, next.sight);
         }
         None
     }
@@ -96,9 +96,9 @@ impl OffsetSearch {
         };
         let log = topics.readable_by_id(first.id)?.log();
         if log.is_stale(&range) || log.has_let_go_of(&range) {
-            return topics.search(first.id, first.timestamp, first.is_committed);
+            return topics.search(first.id, first.timestamp, first.sight);
         }
-        topics.visible(first.id, log.search_timestamp_in(at_or_after, &range, bytes)?, first.is_committed)
+        topics.visible(first.id, log.search_timestamp_in(at_or_after, &range, bytes)?, first.sight)
     }
 
     /// And without them.
@@ -108,7 +108,7 @@ impl OffsetSearch {
         };
         let log = topics.readable_by_id(first.id)?.log();
         match log.has_let_go_of(&range) {
-            true => topics.search(first.id, first.timestamp, first.is_committed),
+            true => topics.search(first.id, first.timestamp, first.sight),
             false => Err(ErrorCode::KafkaStorageError),
         }
     }
@@ -136,9 +136,8 @@ impl ListOffsetsWaits {
         let timeout = if timeout_ms > 0 { Duration::from_millis(timeout_ms as u64) } else { TIMEOUT };
         search.deadline = turn.now.monotonic + timeout;
         let first = search.cold.front().copied();
-        let found = first.map_or(Ok(TimestampSearch::NotFound), |first| {
-            topics.search(first.id, first.timestamp, first.is_committed)
-        });
+        let found =
+            first.map_or(Ok(TimestampSearch::NotFound), |first| topics.search(first.id, first.timestamp, first.sight));
         match search.advance(turn, topics, found) {
             Some(io) => {
                 turn.note(Event::RequestParked { request: search.ask.request, why: WaitReason::ColdRead });

@@ -9,6 +9,7 @@ use crate::{
     effect::Address,
     error::ErrorCode,
     ids::{BrokerId, LeaderEpoch, Offset},
+    sorted::SortedMap,
     time::Timestamp,
 };
 
@@ -38,7 +39,7 @@ pub(super) enum Outcome {
 pub(super) struct Refusal {
     pub error: ClientError,
     /// The records that it is refused for, and what the broker says of each (KIP-467). None: it says nothing.
-    pub records: Vec<(u32, Option<String>)>,
+    pub records: SortedMap<u32, Option<String>>,
 }
 
 /// Of one batch.
@@ -98,7 +99,7 @@ fn outcome(partition: &PartitionProduceResponse, batch: &SentBatch) -> Result<Ou
     })
 }
 
-fn refused(partition: &PartitionProduceResponse) -> Vec<(u32, Option<String>)> {
+fn refused(partition: &PartitionProduceResponse) -> SortedMap<u32, Option<String>> {
     let words = |text: &StrBytes| text.to_string();
     let errors = partition.record_errors.iter();
     errors
@@ -110,14 +111,13 @@ fn refused(partition: &PartitionProduceResponse) -> Vec<(u32, Option<String>)> {
 
 impl Refusal {
     pub fn of(error: ClientError) -> Self {
-        Self { error, records: Vec::new() }
+        Self { error, records: SortedMap::new() }
     }
 
     /// What the record at `index` is answered with.
     pub fn of_record(&self, index: u32) -> ClientError {
-        let found = self.records.iter().find(|(refused, _)| *refused == index);
-        match (&self.error, found) {
-            (ClientError::Kafka(code, _), Some((_, Some(words)))) => ClientError::Kafka(*code, Some(words.clone())),
+        match (&self.error, self.records.get(&index)) {
+            (ClientError::Kafka(code, _), Some(Some(words))) => ClientError::Kafka(*code, Some(words.clone())),
             (ClientError::Kafka(code, _), None) if !self.records.is_empty() => {
                 ClientError::Kafka(*code, Some("another record of its batch was refused".to_owned()))
             }

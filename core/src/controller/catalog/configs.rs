@@ -1,11 +1,16 @@
-//! What topics and the broker are told while they run (KIP-339, `ConfigurationControlManager`).
+//! What topics, groups and the broker are told while they run (KIP-339, `ConfigurationControlManager`).
 
 use std::sync::Arc;
 
-use super::{Catalog, Change, Refused, topics::check_topic_name};
+use super::{Catalog, Change, Refused, follow::values, topics::check_topic_name};
 use crate::{
-    config::{BrokerConfig, TopicConfig},
-    controller::config_edit::{ConfigEdit, broker_config, edited_broker, edited_topic, topic_config},
+    config::{BrokerConfig, GroupConfig, TopicConfig},
+    controller::{
+        config_edit::{
+            ConfigEdit, broker_config, edited_broker, edited_group, edited_topic, group_config, topic_config,
+        },
+        image::{ConfigResource, ResourceKind},
+    },
     error::ErrorCode,
     ids::TopicId,
     sorted::SortedMap,
@@ -67,6 +72,44 @@ impl Catalog {
         self.refresh_topic_configs();
         self.version += 1;
         Ok(vec![Change::BrokerConfigured])
+    }
+
+    /// What was set for a group, whether or not there is one.
+    pub fn group_overrides(&self, group: &str) -> SortedMap<String, String> {
+        match self.image() {
+            Some(image) => values(image, &ConfigResource::group(group)),
+            None => self.group_overrides.get(group).cloned().unwrap_or_default(),
+        }
+    }
+
+    pub fn group_config(&self, group: &str) -> GroupConfig {
+        group_config(&self.config, &self.group_overrides(group))
+    }
+
+    /// The names of all resources of a kind for which something is set, of those that need not exist for that.
+    pub fn configured(&self, kind: ResourceKind) -> Vec<String> {
+        match self.image() {
+            Some(image) => {
+                let of_kind = image.configs().iter().filter(|(resource, _)| resource.kind == kind);
+                of_kind.map(|(resource, _)| resource.name.to_string()).collect()
+            }
+            None if kind == ResourceKind::Group => self.group_overrides.keys().cloned().collect(),
+            None => Vec::new(),
+        }
+    }
+
+    /// What a group's own configs would be after the edits. Changes nothing.
+    pub fn plan_group_configs(&self, group: &str, edits: &[ConfigEdit]) -> Result<SortedMap<String, String>, Refused> {
+        edited_group(&self.config, (group, &self.group_overrides(group)), edits, self.group_overrides.len())
+    }
+
+    pub fn configure_group(&mut self, group: &str, edits: &[ConfigEdit]) -> Result<Vec<Change>, Refused> {
+        match self.plan_group_configs(group, edits)? {
+            overrides if overrides.is_empty() => self.group_overrides.remove(group),
+            overrides => self.group_overrides.insert(group.to_owned(), overrides),
+        };
+        self.version += 1;
+        Ok(vec![Change::GroupConfigured])
     }
 
     /// The broker's values have changed, which topics go by where they do not set their own.

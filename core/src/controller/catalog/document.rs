@@ -7,7 +7,7 @@ use std::sync::Arc;
 use bytes::Bytes;
 
 use super::{Catalog, Topic};
-use crate::{error::Fatal, ids::*, record::crc::crc32c, sorted::SortedMap};
+use crate::{config::GroupConfig, error::Fatal, ids::*, record::crc::crc32c, sorted::SortedMap};
 
 /// Name of the document in the log dir.
 pub const CATALOG_DOCUMENT: &str = "catalog";
@@ -23,6 +23,12 @@ impl Catalog {
         lines.push(format!("producer-ids {}", self.next_producer_id_block));
         for (name, value) in &self.broker_overrides {
             lines.push(format!("broker-config {name} {}", escaped(value)));
+        }
+        for (group, overrides) in &self.group_overrides {
+            for (name, value) in overrides {
+                // The id comes last: it may have blanks, and a number has none.
+                lines.push(format!("group-config {name} {value} {}", escaped(group)));
+            }
         }
         for topic in self.topics.values() {
             let Topic { id, name, partitions, is_internal, .. } = topic;
@@ -66,6 +72,12 @@ impl Catalog {
             "broker-config" => {
                 let (name, value) = rest.split_once(' ')?;
                 self.broker_overrides.insert(name.to_owned(), unescaped(value)?);
+            }
+            "group-config" => {
+                let (name, rest) = rest.split_once(' ')?;
+                let (value, group) = rest.split_once(' ')?;
+                GroupConfig::default().set(name, value).ok()?;
+                self.group_overrides.entry(unescaped(group)?).or_default().insert(name.to_owned(), value.to_owned());
             }
             "topic" => self.restore_topic(rest)?,
             "topic-config" => {

@@ -201,7 +201,7 @@ fn told_broker(broker: &BrokerRegistration) -> Option<ToldBroker> {
     Some(ToldBroker { id: broker.id, address, rack: broker.rack.clone(), is_fenced: broker.is_fenced })
 }
 
-fn values(image: &Image, resource: &ConfigResource) -> SortedMap<String, String> {
+pub(super) fn values(image: &Image, resource: &ConfigResource) -> SortedMap<String, String> {
     let set = image.configs().get(resource).into_iter().flatten();
     set.map(|(name, value)| (name.to_string(), value.to_string())).collect()
 }

@@ -127,6 +127,40 @@ fn configs_are_set_and_unset_and_nothing_unknown_is_taken() {
 }
 
 #[test]
+fn a_group_keeps_its_configs_over_a_restart_within_the_bounds_that_hold_then() {
+    let (mut before, group) = (catalog(), " a%0A\nb crc ");
+    before
+        .configure_group(group, &[edit(ConfigOperation::Set, "consumer.session.timeout.ms", Some(" 60000"))])
+        .unwrap();
+    let mut after = catalog();
+    after.restore(Some(before.document())).unwrap();
+    assert_eq!([group, "another"].map(|group| after.group_config(group).session_timeout), [60_000, 45_000]);
+    after.config.consumer_session_timeout_max = 50_000;
+    assert_eq!(after.group_config(group).session_timeout, 50_000);
+    after.configure_group(group, &[edit(ConfigOperation::Delete, "consumer.session.timeout.ms", None)]).unwrap();
+    assert!(after.group_overrides.is_empty());
+}
+
+#[test]
+fn groups_that_anybody_can_make_up_take_bounded_room() {
+    let mut catalog = catalog();
+    let set = [edit(ConfigOperation::Set, "consumer.heartbeat.interval.ms", Some("6000"))];
+    assert_eq!(error(catalog.configure_group(&"g".repeat(1_001), &set)), ErrorCode::PolicyViolation);
+    (0..10_000).for_each(|group| drop(catalog.configure_group(&group.to_string(), &set).unwrap()));
+    assert_eq!(error(catalog.configure_group("one more", &set)), ErrorCode::PolicyViolation);
+    catalog.configure_group("0", &set).unwrap();
+}
+
+#[test]
+fn a_session_outlasts_a_heartbeat() {
+    let mut catalog = catalog();
+    catalog.config.consumer_session_timeout_min = 1;
+    let timeout = |value| [edit(ConfigOperation::Set, "consumer.session.timeout.ms", Some(value))];
+    assert_eq!(error(catalog.plan_group_configs("g", &timeout("5000"))), ErrorCode::InvalidConfig);
+    catalog.plan_group_configs("g", &timeout("5001")).unwrap();
+}
+
+#[test]
 fn a_config_without_effect_is_kept_over_a_restart() {
     let mut before = with_topic("one");
     before.configure_topic("one", &[edit(ConfigOperation::Set, "preallocate", Some("true"))]).unwrap();

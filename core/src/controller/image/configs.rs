@@ -1,4 +1,4 @@
-//! What was set while the cluster ran, for topics, brokers and all brokers.
+//! What was set while the cluster ran, for topics, groups, brokers and all brokers.
 
 use std::sync::Arc;
 
@@ -32,6 +32,10 @@ impl ConfigResource {
         Self { kind: ResourceKind::Topic, name: name.into() }
     }
 
+    pub fn group(id: &str) -> Self {
+        Self { kind: ResourceKind::Group, name: id.into() }
+    }
+
     pub fn broker(id: BrokerId) -> Self {
         Self { kind: ResourceKind::Broker, name: id.to_string().into() }
     }
@@ -54,6 +58,11 @@ impl Configs {
 
     pub fn value(&self, resource: &ConfigResource, name: &str) -> Option<&Arc<str>> {
         self.get(resource)?.get(name)
+    }
+
+    /// How many have any.
+    pub fn resources(&self) -> usize {
+        self.0.len()
     }
 
     pub fn iter(&self) -> impl Iterator<Item = (&ConfigResource, &Values)> {

@@ -29,7 +29,7 @@ impl Bench {
             let read = crate::coordinator::LogRecord::read(&key, value.as_deref(), None).expect("what was written");
             decider.replay(offset, &read);
         }
-        let mut coordinator = TransactionCoordinator::open(now, &BrokerConfig::default(), epoch, decider);
+        let mut coordinator = TransactionCoordinator::open(now, &BrokerConfig::default(), &OneTopic, epoch, decider);
         let end = log.len() as Offset;
         coordinator.on_committed(now, end);
         Self { coordinator, now, end, log, next_producer_id: 100 * i64::from(epoch), requests: 0 }
@@ -318,7 +318,7 @@ fn a_transaction_that_is_over_is_not_marked_again() {
     (0..).zip(&log).for_each(|(offset, record)| decider.replay(offset, record));
     decider.on_record(end, TransactionRecord { id: "other".into(), value: None });
     let now = bench.now;
-    let mut coordinator = TransactionCoordinator::open(now, &BrokerConfig::default(), 6, decider);
+    let mut coordinator = TransactionCoordinator::open(now, &BrokerConfig::default(), &OneTopic, 6, decider);
     coordinator.on_committed(now, end);
     let at = |_: &NamedPartition| Whereabouts::At(BrokerId(1));
     let markings = coordinator.take_markings(now, SHARD, &at);

@@ -1,6 +1,7 @@
 //! Compaction of a log on a disk that power may leave at any moment.
 
 mod broker;
+mod holes;
 
 use std::time::Duration;
 

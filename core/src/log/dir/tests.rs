@@ -257,6 +257,7 @@ fn a_failed_load_is_no_failure_of_the_dir_unless_storage_is_gone() {
         below: 1,
         bytes_max,
         at_least_one,
+        sparse_to: None,
         rewrites: 0,
         log_start: 0,
     };

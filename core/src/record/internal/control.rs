@@ -138,10 +138,10 @@ impl ControlRecord {
     /// `Record` where one cannot be read; those of the batch.
     pub fn of_batch(batch: &Batch) -> Result<Vec<(Offset, Self)>, BatchError> {
         let mut found = Vec::new();
-        for (record, index) in batch.records(batch.size())?.zip(0..) {
+        for record in batch.records(batch.size())? {
             let record = record?;
             let (key, value) = (record.key.unwrap_or_default(), record.value.unwrap_or_default());
-            let known = Self::read(&key, &value).ok_or(BatchError::Record(index))?;
+            let known = Self::read(&key, &value).ok_or(BatchError::Record)?;
             found.extend(known.map(|known| (record.offset, known)));
         }
         Ok(found)

@@ -78,7 +78,7 @@ const ALL: &[Suite] = {
         Suite::new("worlds", Cargo, Plain, Programs(of_worlds)),
         Suite::new("clippy for wasm", Cargo, Plain, Programs(clippy_for_wasm)).needs(&[Tool::WasmTarget]),
         Suite::new("kcat", Cargo, Plain, Programs(with_kcat)).needs(&[Tool::Kcat]),
-        Suite::new("confluent-kafka", Cargo, Plain, Programs(with_confluent)).needs(&[Tool::Python]),
+        Suite::new("Python's clients", Cargo, Plain, Programs(with_python)).needs(&[Tool::Python]),
         Suite::new("kafkajs", Cargo, Plain, Programs(with_kafkajs)).needs(&[Tool::NodePackages]),
         // Go builds its own library first, which alone takes longer than the others have.
         Suite::new("franz-go", Cargo, Full, Programs(with_franz_go)).needs(&[Tool::Go]).optional(),
@@ -173,8 +173,8 @@ fn with_kafka(_: &Toolbox, _: Effort) -> Result<Vec<Command>, String> {
     Ok(vec![all_at_once(real("with_kafka::"))])
 }
 
-fn with_confluent(_: &Toolbox, _: Effort) -> Result<Vec<Command>, String> {
-    Ok(vec![all_at_once(real("with_confluent::"))])
+fn with_python(_: &Toolbox, _: Effort) -> Result<Vec<Command>, String> {
+    Ok(vec![all_at_once(real("with_python::"))])
 }
 
 fn with_kafkajs(_: &Toolbox, _: Effort) -> Result<Vec<Command>, String> {

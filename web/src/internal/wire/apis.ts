@@ -307,6 +307,13 @@ export const FindCoordinator = api(
   }),
 );
 
+export const ListConfigResources = api(
+  74,
+  1,
+  struct({ types: array(int8) }),
+  struct({ throttleTimeMs, errorCode: int16, resources: array(struct({ name: string, type: int8 })) }),
+);
+
 export const ListGroups = api(
   16,
   5,

@@ -102,6 +102,19 @@ fn a_partition_is_refused_for_itself() {
 }
 
 #[test]
+fn a_timeout_of_nothing_leaves_storage_its_time() {
+    let mut broker = broker();
+    let mut request = request(&[("one", 0, 3)]);
+    request.timeout_ms = 0;
+    broker.ask_with_waits((Api::DeleteRecords, 2), &request, |topics, turn, ask, request, waits| {
+        topics.on_delete_records(turn, ask, request, &mut waits.delete_records)
+    });
+    assert!(broker.turn_with_waits(|topics, waits, turn| waits.delete_records.expire(turn, topics)).is_empty());
+    let [done] = broker.commit().try_into().unwrap();
+    assert_eq!(rows(&done), [(0, 3)]);
+}
+
+#[test]
 fn what_is_not_durable_in_time_is_told_late() {
     let mut broker = broker();
     assert!(ask(&mut broker, 2, &[("one", 0, 3), ("one", 1, 0)]).is_parked());

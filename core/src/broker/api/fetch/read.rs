@@ -44,24 +44,30 @@ impl Found {
         self.is_urgent || self.bytes + self.spare_bytes >= fetching.bytes_min || asks_nothing
     }
 
-    /// The next partition, and what of it was read.
-    fn add(&mut self, mut told: FetchedPartition, read: Read) {
+    /// What was read of the partition at `index`.
+    pub fn take(&mut self, index: u32, read: Read) {
         let cold_left = COLD_BYTES_MAX.saturating_sub(self.cold_bytes);
-        match read {
-            Read::Hot(records) => {
+        match (read, self.partitions.get_mut(index as usize)) {
+            (Read::Hot(records), Some(told)) if !records.is_empty() => {
                 self.bytes += records.len();
                 told.records = records;
             }
-            Read::Cold(range) if self.bytes == 0 || range.len <= cold_left => {
+            (Read::Cold(range), _) if range.at_least_one || range.len <= cold_left => {
                 let range = range.at_most(cold_left);
                 self.cold_bytes += range.len;
                 self.bytes += range.len;
-                self.cold.push((self.partitions.len() as u32, range));
+                self.cold.push((index, range));
             }
             // It has its turn in the next request.
-            Read::Cold(_) => {}
+            (Read::Hot(_) | Read::Cold(_), _) => {}
         }
-        self.partitions.push(told);
+    }
+
+    /// Nothing of what was loaded is given. Says how many bytes its partition may have in its place.
+    pub fn give_back(&mut self, fetching: &Fetching, range: &ColdRange) -> u32 {
+        self.cold_bytes = self.cold_bytes.saturating_sub(range.len);
+        self.bytes = self.bytes.saturating_sub(range.len);
+        fetching.bytes_max.saturating_sub(self.bytes).min(range.bytes_max.into()) as u32
     }
 }
 
@@ -83,8 +89,9 @@ impl Topics {
             match self.read_partition((now, fetching), key, *position, (bytes_max, found.bytes == 0)) {
                 Ok((told, read)) => {
                     found.is_urgent |= is_urgent(position, &told);
-                    let before = found.bytes;
-                    found.add(told, read);
+                    let (before, index) = (found.bytes, found.partitions.len() as u32);
+                    found.partitions.push(told);
+                    found.take(index, read);
                     if fetching.wants_many() && self.hot_bytes(fetching, key, position.offset) > u64::from(bytes_max) {
                         found.spare_bytes += u64::from(bytes_max).saturating_sub(found.bytes - before);
                     }

@@ -22,7 +22,7 @@ fn what_has_configs_is_named_by_type() {
     assert_eq!(asked(1, &[TOPIC_RESOURCE]), (0, topics.to_vec()));
     let brokers = [(4, "1".to_owned()), (8, "1".to_owned())];
     assert_eq!(asked(1, &[]), (0, [&topics[..], &brokers].concat()));
-    assert_eq!(asked(1, &[CLIENT_METRICS, GROUP]), (0, vec![]));
+    assert_eq!(asked(1, &[CLIENT_METRICS, GROUP_RESOURCE]), (0, vec![]));
     assert_eq!(asked(1, &[TOPIC_RESOURCE, 3]), (ErrorCode::UnsupportedVersion.code(), vec![]));
     // Once client metrics were all that could be asked for.
     assert_eq!(asked(0, &[]), (0, vec![]));

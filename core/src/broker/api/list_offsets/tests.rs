@@ -91,10 +91,14 @@ fn nothing_beyond_the_high_watermark_is_told() {
     broker.append_uncommitted(topic, 0, &[20]);
     let asked = [-1, 10, 20, -3].map(|timestamp| ("one", 0, timestamp));
     assert_eq!(offsets(&mut broker, &asked), [(0, -1, 1, 0), (0, 10, 0, 0), NOT_FOUND, NOT_FOUND]);
-    // The debugging replica sees the log's end.
-    let mut debugging = request(&asked[..1]);
-    debugging.replica_id = -2;
-    assert_eq!(rows(&ask(&mut broker, 11, &debugging)), [(0, -1, 2, 0)]);
+    // But to who says to be a replica, the debugging one too.
+    for (replica_id, asked, told) in
+        [(-2, asked[0], (0, -1, 2, 0)), (0, asked[0], (0, -1, 2, 0)), (0, asked[2], (0, 20, 1, 0))]
+    {
+        let mut request = request(&[asked]);
+        request.replica_id = replica_id;
+        assert_eq!(rows(&ask(&mut broker, 11, &request)), [told]);
+    }
     broker.commit();
     assert_eq!(offsets(&mut broker, &asked), [(0, -1, 2, 0), (0, 10, 0, 0), (0, 20, 1, 0), (0, 20, 1, 0)]);
 }
@@ -136,14 +140,6 @@ fn a_client_of_another_epoch_is_told_so() {
         let told = if error == 0 { (0, -1, 0, 1) } else { (error, -1, -1, -1) };
         assert_eq!(rows(&ask(&mut broker, 4, &request)), [told], "epoch {epoch}");
     }
-}
-
-#[test]
-fn brokers_are_refused() {
-    let mut broker = filled(TestBroker::new());
-    let mut request = request(&[("one", 0, -1), ("none", 0, -7)]);
-    request.replica_id = 2;
-    assert_eq!(rows(&ask(&mut broker, 11, &request)), [refused(ErrorCode::TopicAuthorizationFailed); 2]);
 }
 
 #[test]

@@ -21,8 +21,8 @@ struct Session {
 
 #[derive(Clone, Debug)]
 pub struct Sessions {
-    /// `group.consumer.session.timeout.ms`.
-    timeout: Duration,
+    /// The group's `consumer.session.timeout.ms`, or the broker's.
+    pub timeout: Duration,
     members: SortedMap<MemberId, Session>,
     /// The topics were looked at as of this version.
     pub topics_version: u64,

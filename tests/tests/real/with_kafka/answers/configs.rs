@@ -3,22 +3,23 @@
 use std::sync::Mutex;
 
 use kafka_wire::{
-    AlterConfigsRequest, DescribeConfigsRequest, DescribeConfigsResponse, IncrementalAlterConfigsRequest,
-    IncrementalAlterConfigsResponse, alter_configs_request,
+    AlterConfigsRequest, ConsumerGroupHeartbeatRequest, DescribeConfigsRequest, DescribeConfigsResponse,
+    IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse, alter_configs_request,
     describe_configs_request::DescribeConfigsResource,
     describe_configs_response::DescribeConfigsResourceResult,
     incremental_alter_configs_request::{AlterConfigsResource, AlterableConfig},
 };
 use kafka_wire_core::StrBytes;
 use ottla_core::{
-    config::{BrokerConfig, InertConfig, TopicConfig},
+    config::{BrokerConfig, GroupConfig, InertConfig, TopicConfig},
     wire::Api,
 };
 
-use super::{Both, compare, compare_clusters, with};
+use super::{Both, compare, compare_clusters, groups::find, with};
 
 const TOPIC: i8 = 2;
 const BROKER: i8 = 4;
+const GROUP: i8 = 32;
 
 /// Where a value comes from.
 const DEFAULT_OF_CLUSTER: i8 = 3;
@@ -48,6 +49,7 @@ fn settle_described(answer: &mut DescribeConfigsResponse) {
     for result in &mut answer.results {
         let is_ours = |config: &DescribeConfigsResourceResult| match (result.resource_type, &*config.name) {
             (TOPIC, name) => TopicConfig::row(name).is_some() || InertConfig::row(name).is_some(),
+            (GROUP, name) => GroupConfig::row(name).is_some(),
             (_, name) => BrokerConfig::row(name).is_some(),
         };
         result.error_message = result.error_message.as_ref().map(|_| StrBytes::from("words"));
@@ -252,6 +254,50 @@ fn configs_without_effect_take_the_values_that_kafka_takes() {
     };
     compare(story("with-inert"));
     compare_clusters(story("with-inert-in-a-cluster"));
+}
+
+#[test]
+fn a_group_goes_by_configs_of_its_own() {
+    const SESSION: &str = "consumer.session.timeout.ms";
+    const HEARTBEAT: &str = "consumer.heartbeat.interval.ms";
+    let story = |name: &'static str| {
+        move |both: &mut Both| {
+            let cases: &[&[Edit<'_>]] = &[
+                &[],
+                &[(SESSION, SET, Some("60000"))],
+                &[(SESSION, SET, Some("60001"))],
+                &[(SESSION, SET, Some("44999"))],
+                &[(SESSION, SET, Some("0"))],
+                &[(SESSION, SET, Some("soon"))],
+                &[(SESSION, APPEND, Some("50000"))],
+                &[(HEARTBEAT, SET, Some("4999"))],
+                &[(HEARTBEAT, SET, Some("15001"))],
+                &[("no.such.config", SET, Some("1"))],
+                &[(HEARTBEAT, SET, Some("7000")), (SESSION, DELETE, None)],
+            ];
+            for edits in cases {
+                alter(both, 1, &altering(GROUP, name, edits), &format!("{edits:?}"));
+                both.catch_up();
+                let mut request = describing(GROUP, name, None);
+                request.include_synonyms = true;
+                both.ask_settled(&format!("after {edits:?}"), 4, |_| request.clone(), settle_described);
+            }
+            alter(both, 1, &altering(GROUP, "", &[(SESSION, SET, Some("50000"))]), "no name");
+            both.ask_settled("no name", 4, |_| describing(GROUP, "", None), settle_described);
+            let joining = with(|request: &mut ConsumerGroupHeartbeatRequest| {
+                (request.group_id, request.member_id) = (name.into(), "member".into());
+                (request.rebalance_timeout_ms, request.topic_partitions) = (1_000, Some(Vec::new()));
+                request.subscribed_topic_names = Some(Vec::new());
+            });
+            find(both);
+            for side in [&mut both.kafka, &mut both.ours] {
+                let told = side.ask(1, &joining).answer().expect("an answer");
+                assert_eq!(told.heartbeat_interval_ms, 7_000, "{}: {told:?}", side.name);
+            }
+        }
+    };
+    compare(story("with-configs"));
+    compare_clusters(story("with-configs-in-a-cluster"));
 }
 
 #[test]

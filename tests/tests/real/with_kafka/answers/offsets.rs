@@ -20,7 +20,7 @@ fn fill(both: &mut Both, topic: &str) {
     }
 }
 
-fn listing(version: i16, topic: &str, partition: i32, epoch: i32, timestamp: i64) -> ListOffsetsRequest {
+pub(super) fn listing(version: i16, topic: &str, partition: i32, epoch: i32, timestamp: i64) -> ListOffsetsRequest {
     with(|request: &mut ListOffsetsRequest| {
         request.replica_id = -1;
         request.topics = vec![with(|asked: &mut ListOffsetsTopic| {
@@ -74,7 +74,7 @@ fn offsets_are_listed() {
             twice.topics[0].partitions.push(again);
             // Ours refuses both, Kafka once.
             both.ask_settled("twice", version, |_| twice.clone(), |answer| answer.topics[0].partitions.dedup());
-            for replica in [-2, -3] {
+            for replica in [-2, -3, 0, 1, 7] {
                 both.ask(&format!("replica {replica}"), version, |_| {
                     let mut request = listing(version, "listed", 0, -1, -1);
                     request.replica_id = replica;

@@ -51,13 +51,12 @@ fn producing_at(version: i16, side: &Side, topic: &str, partition: i32, records:
     request
 }
 
-/// Ours says more in words, and of the first wrong record only; with an error it does not tell where the log begins.
+/// Ours has words of its own.
 fn settle_produced(answer: &mut ProduceResponse) {
     let partitions = answer.responses.iter_mut().flat_map(|topic| &mut topic.partition_responses);
     for partition in partitions.filter(|partition| partition.error_code != 0) {
-        partition.log_start_offset = -1;
         partition.error_message = None;
-        partition.record_errors.clear();
+        partition.record_errors.iter_mut().for_each(|error| error.batch_index_error_message = None);
     }
 }
 
@@ -304,6 +303,44 @@ fn a_compacted_topic_wants_keys() {
             produce(both, "records without keys", version, ("both-policies", 0), &keyless);
         }
     });
+}
+
+#[test]
+fn every_wrong_record_is_named() {
+    compare(|both| {
+        both.create("picky", 1, &[("cleanup.policy", "compact")]);
+        let (key, late): (Option<&[u8]>, _) = (Some(b"key"), 48 * 3_600_000);
+        let cases: [(&str, &[_]); 4] = [
+            ("some without a key", &[(key, 0), (None, 0), (key, 0), (None, 0), (None, 0), (None, 0)]),
+            ("some too late", &[(key, 0), (key, late), (key, 0), (key, late)]),
+            ("either", &[(None, 0), (key, late), (key, 0), (None, late)]),
+            ("both in one", &[(key, 0), (None, late)]),
+        ];
+        for codec in [Compression::None, Compression::Gzip] {
+            for (what, records) in cases {
+                let mut builder = BatchBuilder::new(codec);
+                for (key, delta) in records {
+                    builder.append(Timestamp(NOW() + delta), *key, Some(b"value"), &[]);
+                }
+                produce(both, &format!("{what}, {}", codec.name()), 12, ("picky", 0), &builder.finish(None).to_bytes());
+            }
+        }
+    });
+}
+
+#[test]
+fn only_kafka_names_wrong_records_without_end() {
+    let mut both = Both::connect();
+    both.create("all-wrong", 2, &[("cleanup.policy", "compact")]);
+    let mut request = producing("all-wrong", 0, batch_at(1_000, &[&b""[..]; 6_000]).bytes());
+    let mut second = request.topic_data[0].partition_data[0].clone();
+    second.index = 1;
+    request.topic_data[0].partition_data.push(second);
+    let named = [&mut both.kafka, &mut both.ours].map(|side| {
+        let answer = side.ask(12, &request).answer().expect("an answer");
+        answer.responses[0].partition_responses.iter().map(|told| told.record_errors.len()).sum::<usize>()
+    });
+    assert_eq!(named, [12_000, 10_000]);
 }
 
 #[test]

@@ -18,6 +18,7 @@ use ottla_core::wire::Api;
 use super::{
     Both, Side, compare,
     groups::{fetching, find},
+    offsets::listing,
     records::batch_at,
     text, with,
 };
@@ -169,9 +170,12 @@ fn mark(both: &mut Both) {
         request.topic_data[0].partition_data[0].records = Some(batch.bytes());
         request
     };
-    // Of what it refuses Kafka tells now and then where the log begins.
-    let nowhere = |told: &mut ProduceResponse| told.responses[0].partition_responses[0].log_start_offset = -1;
-    both.ask_settled("records outside of it", 11, outside, nowhere);
+    both.ask("records outside of it", 11, outside);
+    for (replica, time) in [(-1, -1), (-1, 0), (0, -1), (0, 0), (0, -3)] {
+        let mut request = listing(9, TOPIC, 0, -1, time);
+        (request.replica_id, request.isolation_level) = (replica, 1);
+        both.ask(&format!("what {replica} sees of it at {time}"), 9, |_| request.clone());
+    }
     let settle = |told: &mut DescribeProducersResponse| {
         for producer in &mut told.topics[0].partitions[0].active_producers {
             (producer.producer_id, producer.last_timestamp) = (0, 0);

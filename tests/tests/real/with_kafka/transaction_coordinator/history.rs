@@ -145,7 +145,7 @@ fn open(now: Now, epoch: LeaderEpoch, value: Option<Transaction>) -> Transaction
     };
     let mut decider = Decider::new(Default::default(), 0);
     decider.replay(0, &TransactionRecord { id: ID.into(), value });
-    TransactionCoordinator::open(now, &config, epoch, decider)
+    TransactionCoordinator::open(now, &config, &NoTopics, epoch, decider)
 }
 
 fn after(latest: &mut ProducerId) -> impl FnMut() -> Result<ProducerId, ErrorCode> {

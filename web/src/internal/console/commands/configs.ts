@@ -4,7 +4,7 @@ import { configsOf, metadata, persistently, RESOURCES, type Config } from '../cl
 import type { Around, Command } from '../command.js';
 import { Absent, COMMON, oneOf, parse, type Flags, type Options } from '../flags.js';
 import { illegalArgument, Misused } from '../thrown.js';
-import { IncrementalAlterConfigs, ListGroups } from '../../wire/apis.js';
+import { IncrementalAlterConfigs, ListConfigResources, ListGroups } from '../../wire/apis.js';
 import { check, Thrown } from '../../wire/errors.js';
 
 const TYPES = ['topics', 'brokers', 'groups'] as const;
@@ -165,7 +165,10 @@ async function namesOf(type: Type, asking: Around['asking']): Promise<string[]> 
   const answers = await Promise.all(
     brokers.map(({ nodeId }) => asking.ask(ListGroups, { states: [], types: [] }, nodeId)),
   );
-  return answers.flatMap(({ groups }) => groups.map(({ id }) => id)).sort();
+  // A group may have configs before it has members.
+  const { resources } = await asking.ask(ListConfigResources, { types: [RESOURCES.group] });
+  const ids = answers.flatMap(({ groups }) => groups.map(({ id }) => id));
+  return [...new Set([...ids, ...resources.map(({ name }) => name)])].sort();
 }
 
 /** Commas within brackets belong to a value. From the end, because the tool goes by the next bracket behind a comma. */

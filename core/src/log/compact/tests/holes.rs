@@ -1,0 +1,41 @@
+//! What a consumer is given of placeholders.
+
+use super::*;
+use crate::log::Read;
+
+/// A follower has in memory what its leader compacted, and may come to lead.
+#[test]
+fn placeholders_in_memory_are_holes_for_a_consumer_but_for_the_last() {
+    let mut broker = Broker::new();
+    for _ in 0..2 {
+        broker.put(&[("key", Some("value"))], None);
+        broker.append(Batch::placeholder(0, 1, 0));
+        broker.append(Batch::placeholder(0, 0, 0));
+    }
+    let ends = |read| match read {
+        Ok(Read::Hot(frame)) => {
+            Batch::split(frame.to_bytes(), false).map(|batch| batch.unwrap().header().last_offset()).collect::<Vec<_>>()
+        }
+        other => panic!("{other:?}"),
+    };
+    assert_eq!(ends(broker.log.read(0, 8, 1 << 20, true)), [0, 2, 3, 4, 6, 7]);
+    assert_eq!(ends(broker.log.read_sparse(0, 8, (1 << 20, true))), [0, 4, 7]);
+    assert_eq!(ends(broker.log.read_sparse(2, 8, (0, true))), [4]);
+    assert_eq!(ends(broker.log.read_sparse(1, 4, (0, true))), [3]);
+}
+
+#[test]
+fn a_placeholder_in_a_file_is_read_past_unless_the_readers_sight_ends_with_it() {
+    let mut broker = Broker::new();
+    for _ in 0..20 {
+        broker.put(&[("key", Some("value"))], None);
+    }
+    broker.compact().unwrap();
+    let second = broker.log.segments().nth(1).unwrap().base_offset();
+    for (below, next) in [(20, Some(second)), (second, None)] {
+        let Ok(Read::Cold(range)) = broker.log.read_sparse(0, below, (1 << 20, true)) else { panic!("in memory") };
+        let found = Log::cut(&range, broker.world.disk.load(&range.file, range.at, range.len).unwrap()).unwrap();
+        assert!(Batch::parse(found.to_bytes()).unwrap().header().is_placeholder());
+        assert_eq!(range.goes_on_at(&found), next);
+    }
+}
