@@ -343,7 +343,7 @@ impl World {
     /// one that a member held which died has no other before its session ends.
     fn wind_up_group(&mut self) {
         self.visitors.iter_mut().for_each(|visitor| visitor.wind_up(self.now));
-        if self.invariants.has_group_read(&self.scenario.swarm, &self.servers) {
+        if self.invariants.may_group_leave(&self.scenario.swarm, &self.servers) {
             self.visitors.iter_mut().for_each(|visitor| visitor.leave_group(self.now));
         }
     }

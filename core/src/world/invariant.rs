@@ -113,7 +113,7 @@ pub struct Invariants {
     /// Whole requests that reached a broker.
     pub(super) messages: u64,
     damage: Damage,
-    has_group_read: bool,
+    may_group_leave: bool,
     /// When compaction last made a log smaller, which it cannot do for ever.
     pub(super) shrunk_at: Instant,
     /// Branches that some test must have driven.
@@ -143,7 +143,7 @@ impl Invariants {
             faults: SortedMap::new(),
             messages: 0,
             damage: Damage::default(),
-            has_group_read: false,
+            may_group_leave: false,
             shrunk_at: Instant(0),
             marks: SortedMap::new(),
         }

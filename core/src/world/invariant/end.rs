@@ -40,13 +40,15 @@ impl Invariants {
         self.damage.is_none() && !self.replication.losses.has_lost(|_| true)
     }
 
-    /// Whether the members have read everything once, after all was healed, or whether that may never be.
-    pub(in crate::world) fn has_group_read(&mut self, swarm: &Swarm, servers: &[Server]) -> bool {
-        if !self.has_group_read && matches!(groups::check_read(swarm, servers), Ok(true)) {
-            self.has_group_read = true;
+    /// Whether the members have read everything once, after all was healed, or whether that may never be. They leave then, and
+    /// nothing more is asked of them, though the damage that excused them may go with its disk.
+    pub(in crate::world) fn may_group_leave(&mut self, swarm: &Swarm, servers: &[Server]) -> bool {
+        if !self.may_group_leave && matches!(groups::check_read(swarm, servers), Ok(true)) {
+            self.may_group_leave = true;
             self.mark("group read to its end");
         }
-        self.has_group_read || !self.must_group_read(swarm)
+        self.may_group_leave |= !self.must_group_read(swarm);
+        self.may_group_leave
     }
 
     /// Readers of what is committed wait for every transaction's end, and there is none of one whose coordinator lost it.
@@ -55,7 +57,7 @@ impl Invariants {
     }
 
     fn expect_group_read(&mut self, now: Instant, swarm: &Swarm, servers: &[Server]) {
-        if !self.has_group_read && self.must_group_read(swarm) {
+        if !self.may_group_leave && self.must_group_read(swarm) {
             let result = groups::check_read(swarm, servers).map(|_| ());
             self.expect(now, result);
         }
