@@ -4,7 +4,7 @@
 //! - Tells of each partition the first offset (-2), the one that the next record gets (-1), the first record at or after
 //!   a time, or the first with the largest time (-3). What lies at or beyond the high watermark is not told: -1 and -1.
 //!   Readers of committed records see no further than to the first transaction that is open.
-//! - Who has a replica id but -1 sees up to the log's end. Brokers do not come here, but kafka-python says 0.
+//! - Who has a replica id but -1 sees up to the log's end. Brokers do not come here, but kafka-python 3.0.0 to 3.0.11 say 0.
 //! - A search for a time that needs bytes from storage waits in `wait/list_offsets`.
 //! - There is no tiered storage: what is local begins where the log does (-4), nothing is tiered (-5) and nothing is on
 //!   its way there (-6).
