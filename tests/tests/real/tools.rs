@@ -52,19 +52,14 @@ fn archive_classes() -> PathBuf {
 /// A program in Python, with its clients of Kafka to import.
 pub fn python(program: &Path) -> Command {
     static PYTHON: LazyLock<PathBuf> = LazyLock::new(|| {
-        needed(tools::kept(
-            tools::folder("python"),
-            "python/requirements.txt",
-            |dir, requirements| {
-                println!("fetching clients from PyPI");
-                let python = tools::found("python3", "OTTLA_PYTHON", "--version", "python3-venv")?;
-                run(Command::new(python).args(["-m", "venv"]).arg(dir), b"").success()?;
-                let mut pip = Command::new(dir.join("bin/python"));
-                pip.args(["-m", "pip", "install", "--quiet", "--only-binary", ":all:", "--requirement"])
-                    .arg(requirements);
-                run(&mut pip, b"").success().map(drop)
-            },
-        ))
+        needed(tools::kept(tools::folder("python"), "python/requirements.txt", |dir, requirements| {
+            println!("fetching clients from PyPI");
+            let python = tools::found("python3", "OTTLA_PYTHON", "--version", "python3-venv")?;
+            run(Command::new(python).args(["-m", "venv"]).arg(dir), b"").success()?;
+            let mut pip = Command::new(dir.join("bin/python"));
+            pip.args(["-m", "pip", "install", "--quiet", "--only-binary", ":all:", "--requirement"]).arg(requirements);
+            run(&mut pip, b"").success().map(drop)
+        }))
     });
     let mut command = Command::new(PYTHON.join("bin/python"));
     command.arg(program);
