@@ -62,7 +62,11 @@ pub(super) fn validate(
             return Err(refused_records(&batch, &limits, true, partition));
         }
         Ok(checked) => checked,
-        Err(BatchError::Timestamp) => return Err(refused_records(&batch, &limits, wants_keys, partition)),
+        Err(BatchError::Timestamp) => {
+            // P3: that walk did not get to count the headers, which take memory once records are read.
+            batch.check(&BatchLimits::any_time(limits.decompressed_bytes_max)).map_err(refused_batch)?;
+            return Err(refused_records(&batch, &limits, wants_keys, partition));
+        }
         Err(other) => return Err(refused_batch(other)),
     };
     if let CompressionType::Fixed(codec) = config.compression_type
@@ -136,8 +140,7 @@ fn refused_records(batch: &Batch, limits: &BatchLimits, wants_keys: bool, partit
             wrong.push((index, why));
         }
     }
-    // Without any, it was the header's kind of time, or a sum that no time can be.
-    let refused = match has_untimely || wrong.is_empty() {
+    let refused = match has_untimely {
         true => refused_batch(BatchError::Timestamp),
         false => AppendRefused::new(ErrorCode::InvalidRecord, format!("{KEYLESS} in topic partition {partition}.")),
     };

@@ -139,3 +139,20 @@ fn a_deleted_topic_lets_go_of_who_waits_for_it() {
     assert_eq!(broker.receive(2).map(frames::created), Some(OK));
     assert_eq!(parked(&broker), (0, 0, 0));
 }
+
+/// P3: to name the records of a wrong time they are read, and each header of two bytes takes 64 then.
+#[test]
+fn a_wrong_time_does_not_get_too_many_headers_read() {
+    use ottla_core::{
+        error::ErrorCode,
+        record::{BatchBuilder, Compression, Header},
+        time::Timestamp,
+    };
+    let mut broker = with_topic(configured(&[("message.max.bytes", "4000000")]));
+    for (headers, error) in [(1, ErrorCode::InvalidTimestamp), (1_000_000, ErrorCode::MessageTooLarge)] {
+        let mut builder = BatchBuilder::new(Compression::None);
+        builder.append(Timestamp(i64::MAX), None, None, &vec![Header { key: Bytes::new(), value: None }; headers]);
+        let request = frames::produce(2, 1, "t", 0, &builder.finish(None).to_bytes());
+        assert_eq!(frames::produced(broker.ask(1, &request)).error, error.code());
+    }
+}
