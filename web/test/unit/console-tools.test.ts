@@ -15,7 +15,9 @@ function alike(line: string, said: string[]): string[] {
       .replace(/real|ours/g, '@')
       .replace(/--bootstrap-server \S+ /, '')
       // The tool looks at a config's value before it asks; here the broker refuses it, in the same words.
-      .replace('config.ConfigException: Invalid value', 'errors.InvalidConfigurationException: Invalid value'),
+      .replace('config.ConfigException: Invalid value', 'errors.InvalidConfigurationException: Invalid value')
+      // The tool has these in a set, whose order is another with each run.
+      .replace(/(?<=^Option .*: \[?)\[[\w-]+\](, \[[\w-]+\])+/, options => options.split(', ').sort().join(', ')),
   );
   if (/^kafka-metadata-quorum/.test(line)) return plain.map(text => text.replace(/\d+/g, '0').replace(/ +/g, ' '));
   if (/--list|--describe$|--topics-with|--at-min|--entity-type topics$|--describe --topic orders,payments/.test(line))
