@@ -95,6 +95,10 @@ impl<A> Controller<A> {
         }
     }
 
+    pub fn options(&self) -> &ControllerOptions {
+        &self.rules.options
+    }
+
     /// What every broker may see.
     pub fn image(&self) -> &Image {
         self.decider.committed().settled()

@@ -35,7 +35,7 @@ pub use self::{
     told::{Joined, Outbox, Refusal, Synced, Told},
 };
 use crate::{
-    config::{BrokerConfig, topic::OFFSETS_TOPIC},
+    config::{BrokerConfig, group::MigrationPolicy, topic::OFFSETS_TOPIC},
     decider::{self, Decider, Released},
     error::ErrorCode,
     ids::*,
@@ -70,6 +70,7 @@ pub struct GroupOptions {
     pub consumer_session_timeout: Duration,
     pub initial_rebalance_delay: Duration,
     pub members_max: u32,
+    pub migration_policy: MigrationPolicy,
     pub metadata_bytes_max: u32,
     pub retention: Duration,
     pub retention_check: Duration,
@@ -84,6 +85,7 @@ impl GroupOptions {
             consumer_session_timeout: millis(config.consumer_session_timeout),
             initial_rebalance_delay: millis(config.group_initial_rebalance_delay),
             members_max: config.group_members_max,
+            migration_policy: config.migration_policy,
             metadata_bytes_max: config.offset_metadata_bytes_max,
             retention: Duration::from_secs(60 * u64::from(config.offsets_retention_minutes)),
             retention_check: config.offsets_retention_check,

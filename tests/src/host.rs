@@ -196,7 +196,7 @@ impl Host {
         M: Machine<Call = NodeCall, Answer = NodeAnswer> + 'static,
     {
         let config = broker_config(&options.configs).map_err(CannotStart::Config)?;
-        let mut dir = DirOptions::default();
+        let mut dir = properties::dir_options(&options.configs);
         let path = match &options.storage {
             StorageOption::Files(path) => Some(std::path::absolute(path).map_err(CannotStart::Platform)?),
             StorageOption::Memory(_) => None,

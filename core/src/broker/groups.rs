@@ -32,14 +32,12 @@ impl Sender {
 }
 
 impl Groups {
-    /// The coordinator of a group of the consumer protocol.
-    ///
     /// # Errors
-    /// `UnsupportedVersion` in a cluster that has turned it off; those of `coordinator`.
-    pub(super) fn consumer_coordinator(&mut self, topics: &Topics, group: &str) -> Result<&mut Coordinator, ErrorCode> {
+    /// `UnsupportedVersion` in a cluster that has turned the consumer protocol off.
+    pub(super) fn check_consumer_protocol(topics: &Topics) -> Result<(), ErrorCode> {
         match topics.catalog.image().is_some_and(|image| image.feature_level(GROUP_VERSION) == 0) {
             true => Err(ErrorCode::UnsupportedVersion),
-            false => self.coordinator(topics, group),
+            false => Ok(()),
         }
     }
 
@@ -119,12 +117,12 @@ mod tests {
     fn a_cluster_may_do_without_the_consumer_protocol() {
         let mut broker = TestBroker::new();
         broker.topics.enter_cluster();
-        let (mut image, mut groups) = (Image::default(), Groups::default());
-        for (feature_level, error) in [(0, ErrorCode::UnsupportedVersion), (1, ErrorCode::NotCoordinator)] {
+        let mut image = Image::default();
+        for (feature_level, checked) in [(0, Err(ErrorCode::UnsupportedVersion)), (1, Ok(()))] {
             let level = FeatureLevelRecord { name: GROUP_VERSION.into(), feature_level };
             image.apply(&MetadataRecord::FeatureLevel(level), 6);
             broker.turn(|topics, turn| topics.follow(turn, &image, 7 + i64::from(feature_level), None));
-            assert_eq!(groups.consumer_coordinator(&broker.topics, "readers").map(|_| ()), Err(error));
+            assert_eq!(Groups::check_consumer_protocol(&broker.topics), checked);
         }
     }
 }

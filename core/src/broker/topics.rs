@@ -97,7 +97,10 @@ impl Topics {
     /// # Errors
     /// Those of `readable`.
     pub fn replica(&self, topic: &str, partition: PartitionIndex) -> Result<&Partition, ErrorCode> {
-        let id = TopicPartition { topic: self.find(topic, TopicId::ZERO)?.id, partition };
+        self.replica_by_id(TopicPartition { topic: self.find(topic, TopicId::ZERO)?.id, partition })
+    }
+
+    pub fn replica_by_id(&self, id: TopicPartition) -> Result<&Partition, ErrorCode> {
         match self.partitions.get(id) {
             Some(found) if !matches!(self.dir.state(), DirState::Offline(_)) => Ok(found),
             _ => self.readable_by_id(id),
@@ -420,5 +423,6 @@ fn peers_of(catalog: &Catalog, image: &Image) -> Peers {
     let active = image.brokers().values().filter(|broker| broker.is_active()).map(|broker| (broker.id, broker.epoch));
     let config = &catalog.config;
     let throttle = ThrottleRates { leader: config.leader_throttled_rate, follower: config.follower_throttled_rate };
-    Peers { me: catalog.broker, active: active.collect(), lag_max: config.replica_lag_max, throttle }
+    let (lag_max, fetch_bytes_max) = (config.replica_lag_max, config.replica_fetch_bytes_max as i32);
+    Peers { me: catalog.broker, active: active.collect(), lag_max, fetch_bytes_max, throttle }
 }

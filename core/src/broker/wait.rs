@@ -14,6 +14,8 @@ pub(super) mod list_offsets;
 pub(super) mod peer;
 pub(super) mod produce;
 
+use std::time::Duration;
+
 use self::{
     asking::AskingWaits, commit::CommitWaits, delete_records::DeleteRecordsWaits, envelope::Envelopes,
     fetch::FetchWaits, forward::ForwardWaits, list_offsets::ListOffsetsWaits, peer::PeerWaits, produce::ProduceWaits,
@@ -23,6 +25,9 @@ use crate::{
     ids::{ConnectionId, RequestId},
     time::Instant,
 };
+
+/// For a request that waits for storage alone, and has no time-out for that in Kafka. Storage answers long before, or is given up.
+pub(super) const STORAGE_PATIENCE: Duration = Duration::from_secs(60);
 
 /// What became of requests that were parked.
 pub(super) type Released = Vec<(Ask, Handled)>;

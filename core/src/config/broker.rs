@@ -5,7 +5,8 @@ use std::time::Duration;
 use super::{
     batch::{CleanupPolicy, CompressionType, TimestampType},
     configs,
-    value::{Limit, Ratio, ReplicaSelector, positive, within},
+    group::MigrationPolicy,
+    value::{Limit, Ratio, ReplicaSelector, positive, record_size, within},
 };
 
 configs! { BrokerConfig;
@@ -25,6 +26,10 @@ configs! { BrokerConfig;
     replication_factor_default: i32 = "default.replication.factor", false, "1", |factor| within((*factor).into(), 1, i16::MAX.into());
     /// Whether asking for a missing topic creates it.
     auto_create_topics: bool = "auto.create.topics.enable", false, "true";
+    /// Whether topics can be deleted.
+    delete_topics: bool = "delete.topic.enable", false, "true";
+    /// No answer to a Fetch carries more, but for one batch.
+    fetch_bytes_max: u32 = "fetch.max.bytes", false, "57671680", |bytes| within((*bytes).into(), 1_024, i64::MAX);
     /// Of topics that do not set `cleanup.policy`.
     cleanup_policy: CleanupPolicy = "log.cleanup.policy", true, "delete";
     /// Of topics that do not set `min.cleanable.dirty.ratio`.
@@ -55,12 +60,16 @@ configs! { BrokerConfig;
     segment_index_bytes: i32 = "log.index.size.max.bytes", true, "10485760", |bytes| within((*bytes).into(), 4, i64::MAX);
     /// Of topics that do not set `max.message.bytes`.
     message_bytes_max: u32 = "message.max.bytes", true, "1048588";
+    /// Of topics that do not set their own.
+    compressed_record_bytes_max: u32 = "max.decompressed.message.bytes", true, "2147483639", record_size;
     /// Of topics that do not set `flush.messages`.
     flush_messages: u64 = "log.flush.interval.messages", true, "9223372036854775807", positive;
     /// Of topics that do not set their own.
     min_in_sync_replicas: u32 = "min.insync.replicas", true, "1", positive;
     /// A replica that has not had everything for so long is not in sync.
     replica_lag_max: Duration = "replica.lag.time.max.ms", false, "30000";
+    /// So much of one partition is fetched of its leader at a time, or else one batch.
+    replica_fetch_bytes_max: u32 = "replica.fetch.max.bytes", false, "1048576";
     /// Bytes per second to throttled replicas that are not in sync (`leader.replication.throttled.replicas` of their topic).
     leader_throttled_rate: u64 = "leader.replication.throttled.rate", true, "9223372036854775807";
     /// And from their leaders (`follower.replication.throttled.replicas`).
@@ -75,6 +84,12 @@ configs! { BrokerConfig;
     replica_selector: ReplicaSelector = "replica.selector.class", false, "";
     /// Of topics that do not set their own.
     unclean_leader_election: bool = "unclean.leader.election.enable", true, "false";
+    /// How often the controller looks for such elections to hold.
+    unclean_election_check: Duration = "unclean.leader.election.interval.ms", false, "300000", positive;
+    /// Whether the controller gives partitions back to their preferred leaders by itself.
+    auto_leader_rebalance: bool = "auto.leader.rebalance.enable", false, "true";
+    /// How often it does.
+    leader_imbalance_check_seconds: u64 = "leader.imbalance.check.interval.seconds", false, "300", positive;
     /// Of topics that do not set their own.
     compression_type: CompressionType = "compression.type", true, "producer";
     /// Of topics that do not set `message.timestamp.type`.
@@ -113,6 +128,8 @@ configs! { BrokerConfig;
     consumer_heartbeat_interval_min: u32 = "group.consumer.min.heartbeat.interval.ms", false, "5000", positive;
     /// And the most.
     consumer_heartbeat_interval_max: u32 = "group.consumer.max.heartbeat.interval.ms", false, "15000", positive;
+    /// Which way a group that has members may go between the classic protocol and the consumer protocol.
+    migration_policy: MigrationPolicy = "group.consumer.migration.policy", false, "bidirectional";
     /// Members of one group.
     group_members_max: u32 = "group.max.size", false, "2147483647", positive;
     /// Partitions of `__transaction_state`: as many coordinators share the transactional ids.

@@ -2,7 +2,10 @@
 
 use std::ops::RangeInclusive;
 
-use super::{BrokerConfig, configs, value::positive};
+use super::{
+    BrokerConfig, configs,
+    value::{Kind, Value, positive},
+};
 
 configs! { GroupConfig;
     /// In milliseconds: a member that is silent for so long is one no more.
@@ -38,6 +41,48 @@ impl GroupConfig {
             )),
             _ => None,
         }
+    }
+}
+
+/// `group.consumer.migration.policy` of a broker. A group without members goes either way, whatever it says.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum MigrationPolicy {
+    Bidirectional,
+    /// From the classic protocol to the consumer protocol only.
+    Upgrade,
+    /// Back only.
+    Downgrade,
+    /// Neither way, and no group has members of both protocols.
+    Disabled,
+}
+
+impl MigrationPolicy {
+    pub fn may_upgrade(self) -> bool {
+        matches!(self, Self::Bidirectional | Self::Upgrade)
+    }
+
+    pub fn may_downgrade(self) -> bool {
+        matches!(self, Self::Bidirectional | Self::Downgrade)
+    }
+}
+
+impl Value for MigrationPolicy {
+    const KIND: Kind = Kind::String;
+    fn parse(text: &str) -> Result<Self, String> {
+        let all = [Self::Bidirectional, Self::Upgrade, Self::Downgrade, Self::Disabled];
+        let found = all.into_iter().find(|policy| policy.print().eq_ignore_ascii_case(text.trim()));
+        found.ok_or_else(|| {
+            "String must be one of (case insensitive): DISABLED, DOWNGRADE, UPGRADE, BIDIRECTIONAL".into()
+        })
+    }
+    fn print(&self) -> String {
+        match self {
+            Self::Bidirectional => "bidirectional",
+            Self::Upgrade => "upgrade",
+            Self::Downgrade => "downgrade",
+            Self::Disabled => "disabled",
+        }
+        .to_owned()
     }
 }
 

@@ -7,7 +7,7 @@ use super::{
     batch::{CleanupPolicy, CompressionType, TimestampType},
     configs,
     throttled::ThrottledReplicas,
-    value::{Limit, Ratio, positive, within},
+    value::{Limit, Ratio, positive, record_size, within},
 };
 
 /// The topic that groups and their offsets are kept in.
@@ -45,6 +45,8 @@ configs! { TopicConfig;
     segment_index_bytes: i32 = "segment.index.bytes", true, "10485760", |bytes| within((*bytes).into(), 4, i64::MAX);
     /// Largest record batch that is taken, after compression.
     message_bytes_max: u32 = "max.message.bytes", true, "1048588";
+    /// Largest record that is taken in a compressed batch, before compression.
+    compressed_record_bytes_max: u32 = "max.decompressed.message.bytes", true, "2147483639", record_size;
     /// Records appended before a flush. 1 means: acknowledge only what is committed to storage.
     flush_messages: u64 = "flush.messages", true, "9223372036854775807", positive;
     /// Replicas that must hold a record before `acks=all` is answered.
@@ -66,7 +68,7 @@ configs! { TopicConfig;
 }
 
 /// Topic configs and the broker's configs that stand in for them (`ServerTopicConfigSynonyms`). Throttles have none.
-const SYNONYMS: [(&str, &str); 19] = [
+const SYNONYMS: [(&str, &str); 20] = [
     ("cleanup.policy", "log.cleanup.policy"),
     ("min.cleanable.dirty.ratio", "log.cleaner.min.cleanable.ratio"),
     ("min.compaction.lag.ms", "log.cleaner.min.compaction.lag.ms"),
@@ -79,6 +81,7 @@ const SYNONYMS: [(&str, &str); 19] = [
     ("segment.jitter.ms", "log.roll.jitter.ms"),
     ("segment.index.bytes", "log.index.size.max.bytes"),
     ("max.message.bytes", "message.max.bytes"),
+    ("max.decompressed.message.bytes", "max.decompressed.message.bytes"),
     ("flush.messages", "log.flush.interval.messages"),
     ("min.insync.replicas", "min.insync.replicas"),
     ("unclean.leader.election.enable", "unclean.leader.election.enable"),

@@ -52,6 +52,11 @@ pub fn within(number: i64, least: i64, most: i64) -> Result<(), String> {
     }
 }
 
+/// The check of `max.decompressed.message.bytes`: up to the largest array of a JVM.
+pub fn record_size(bytes: &u32) -> Result<(), String> {
+    within((*bytes).into(), 1, 2_147_483_639)
+}
+
 /// A type that stands in a table. What is wrong with a text is said in Kafka's words (`ConfigDef`).
 pub trait Value: Sized {
     const KIND: Kind;

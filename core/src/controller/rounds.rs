@@ -31,10 +31,10 @@ impl<A> Controller<A> {
             return Some(fenced);
         }
         let options = &self.rules.options;
-        if options.balance_interval.is_some_and(|interval| is_due(self.rounds.balance, interval, now)) {
+        if options.balance_interval().is_some_and(|interval| is_due(self.rounds.balance, interval, now)) {
             return Some(end_round(self.balance(), &mut self.rounds.balance, now));
         }
-        if is_due(self.rounds.unclean, options.unclean_interval, now) {
+        if is_due(self.rounds.unclean, options.config.unclean_election_check, now) {
             return Some(end_round(self.elect_uncleanly(), &mut self.rounds.unclean, now));
         }
         if is_due(self.rounds.no_op, options.no_op_interval, now) {
@@ -49,8 +49,8 @@ impl<A> Controller<A> {
             return None;
         }
         let options = &self.rules.options;
-        let balance = options.balance_interval.map(|interval| self.rounds.balance + interval);
-        let unclean = Some(self.rounds.unclean + options.unclean_interval);
+        let balance = options.balance_interval().map(|interval| self.rounds.balance + interval);
+        let unclean = Some(self.rounds.unclean + options.config.unclean_election_check);
         let no_op = Some(self.rounds.no_op + options.no_op_interval);
         let stale = self.heartbeats.next_deadline(self.end());
         sooner(sooner(stale, balance), sooner(unclean, no_op))

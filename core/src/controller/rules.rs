@@ -25,10 +25,6 @@ pub struct ControllerOptions {
     pub ids_are_locked: bool,
     /// `metadata.max.idle.interval.ms`: a record that says nothing is written so often, for followers to see a leader at work.
     pub no_op_interval: Duration,
-    /// `leader.imbalance.check.interval.seconds`; `None` as with `auto.leader.rebalance.enable=false`.
-    pub balance_interval: Option<Duration>,
-    /// `unclean.leader.election.interval.ms`.
-    pub unclean_interval: Duration,
 }
 
 impl ControllerOptions {
@@ -41,9 +37,12 @@ impl ControllerOptions {
             limits: CatalogLimits::default(),
             ids_are_locked: false,
             no_op_interval: Duration::from_millis(500),
-            balance_interval: Some(Duration::from_secs(300)),
-            unclean_interval: Duration::from_secs(300),
         }
+    }
+
+    /// How often partitions are given back to their preferred leaders, if they are.
+    pub(super) fn balance_interval(&self) -> Option<Duration> {
+        self.config.auto_leader_rebalance.then(|| Duration::from_secs(self.config.leader_imbalance_check_seconds))
     }
 }
 

@@ -41,7 +41,8 @@ impl Coordinator {
             return self.leave_consumers(now, topics, (request, id), beating);
         }
         check_assignor(beating)?;
-        let upgraded = self.classics.get(id).map(|classic| upgrade((id, classic), topics)).transpose()?;
+        let policy = self.options.migration_policy;
+        let upgraded = self.classics.get(id).map(|classic| upgrade((id, classic), topics, policy)).transpose()?;
         let (made, mut records) = upgraded.unwrap_or_default();
         let group = self.recorded().consumers().get(id).unwrap_or(&made);
         let is_known = group.members.contains_key(&beating.member)

@@ -10,7 +10,9 @@ use super::{
         consumer::{Claim, join, remove},
     },
 };
-use crate::{error::ErrorCode, record::internal::OffsetsRecord, sorted::SortedSet, time::Now};
+use crate::{
+    config::group::MigrationPolicy, error::ErrorCode, record::internal::OffsetsRecord, sorted::SortedSet, time::Now,
+};
 
 impl Coordinator {
     /// JoinGroup, where the coordinator assigns. `new_id` is for who has none.
@@ -30,7 +32,7 @@ impl Coordinator {
         };
         let decided = if holder.is_none() && !group.members.contains_key(&member) && !self.has_room_in(group) {
             Err(ErrorCode::GroupMaxSizeReached)
-        } else if !group.supports(&joining) {
+        } else if self.options.migration_policy == MigrationPolicy::Disabled || !group.supports(&joining) {
             Err(ErrorCode::InconsistentGroupProtocol)
         } else if joining.member.is_none() && joining.instance.is_none() && joining.must_know_id {
             let refused = Joined::refused(member, ErrorCode::MemberIdRequired);
@@ -115,7 +117,8 @@ impl Coordinator {
     }
 
     fn may_downgrade(&self, id: &GroupId) -> bool {
-        self.sessions.get(id).is_some_and(|sessions| !sessions.is_too_large)
+        self.options.migration_policy.may_downgrade()
+            && self.sessions.get(id).is_some_and(|sessions| !sessions.is_too_large)
     }
 
     /// Where only classic members stay the group is a classic one from here on. Gives the records that say so.

@@ -12,6 +12,8 @@ const PARTS_MAX: usize = 1_000_000;
 pub struct BatchLimits {
     /// Bytes after decompression: `DECOMPRESSED_BYTES_MAX` in a broker.
     pub decompressed_bytes_max: usize,
+    /// `max.decompressed.message.bytes`: of one record of a compressed batch, without its length.
+    pub compressed_record_bytes_max: usize,
     /// What `message.timestamp.before.max.ms` and `.after.max.ms` allow, as absolute bounds.
     pub timestamp_min: Timestamp,
     pub timestamp_max: Timestamp,
@@ -20,7 +22,12 @@ pub struct BatchLimits {
 impl BatchLimits {
     /// Bounds on what it decompresses to only.
     pub fn any_time(decompressed_bytes_max: usize) -> Self {
-        Self { decompressed_bytes_max, timestamp_min: Timestamp(i64::MIN), timestamp_max: Timestamp(i64::MAX) }
+        Self {
+            decompressed_bytes_max,
+            compressed_record_bytes_max: usize::MAX,
+            timestamp_min: Timestamp(i64::MIN),
+            timestamp_max: Timestamp(i64::MAX),
+        }
     }
 
     /// -1 is a record without a timestamp, which no bound is about.
@@ -49,8 +56,25 @@ pub(super) fn check(batch: &Batch, limits: &BatchLimits) -> Result<Checked, Batc
     check_header(header)?;
     match header.compression()? {
         Compression::None => walk(header, batch.body_bytes(), limits),
-        codec => walk(header, &codec.decompress(batch.body_bytes(), limits.decompressed_bytes_max)?, limits),
+        codec => {
+            let records = codec.decompress(batch.body_bytes(), limits.decompressed_bytes_max)?;
+            check_sizes(&records, limits.compressed_record_bytes_max)?;
+            walk(header, &records, limits)
+        }
     }
+}
+
+/// A second walk, but only where all the records together are more than one may be: never, unless the topic says so.
+fn check_sizes(records: &[u8], bytes_max: usize) -> Result<(), BatchError> {
+    let mut reader = Reader::new(records);
+    while reader.rest().len() > bytes_max
+        && let Some(Some(record)) = reader.take_nullable()
+    {
+        if record.len() > bytes_max {
+            return Err(BatchError::RecordTooLarge);
+        }
+    }
+    Ok(())
 }
 
 fn check_header(header: &BatchHeader) -> Result<(), BatchError> {

@@ -28,6 +28,8 @@ pub enum BatchError {
     TooLarge,
     /// A record's own lengths do not add up.
     Record,
+    /// One record of a compressed batch is larger than the topic allows.
+    RecordTooLarge,
 }
 
 impl BatchError {
@@ -38,9 +40,13 @@ impl BatchError {
             Self::Timestamp => ErrorCode::InvalidTimestamp,
             Self::UnknownCompression => ErrorCode::UnsupportedCompressionType,
             Self::TooLarge => ErrorCode::MessageTooLarge,
-            Self::Magic(_) | Self::Attributes | Self::Count | Self::Offsets | Self::Sequence | Self::Record => {
-                ErrorCode::InvalidRecord
-            }
+            Self::Magic(_)
+            | Self::Attributes
+            | Self::Count
+            | Self::Offsets
+            | Self::Sequence
+            | Self::Record
+            | Self::RecordTooLarge => ErrorCode::InvalidRecord,
         }
     }
 
@@ -60,6 +66,7 @@ impl BatchError {
             Self::Compressed => "the compressed records do not decompress",
             Self::TooLarge => "the batch holds more than is allowed, once it is decompressed",
             Self::Record => "a record's lengths do not add up",
+            Self::RecordTooLarge => "a record is larger than max.decompressed.message.bytes, once it is decompressed",
         }
     }
 }

@@ -101,12 +101,24 @@ fn a_flipped_bit_anywhere_under_the_crc_is_found() {
 }
 
 #[test]
+fn each_record_of_a_compressed_batch_has_its_bound() {
+    let check = |codec, compressed_record_bytes_max| {
+        let batch = batch_of(codec, &[&[7; 20], &[7; 40], &[7; 20]]);
+        batch.check(&BatchLimits { compressed_record_bytes_max, ..BatchLimits::any_time(ANY) }).map(|_| ())
+    };
+    let largest = batch_of(Compression::None, &[&[7; 40]]).body_bytes().len() - 1;
+    assert_eq!(check(Compression::Gzip, largest), Ok(()));
+    assert_eq!(check(Compression::Gzip, largest - 1), Err(BatchError::RecordTooLarge));
+    assert_eq!(check(Compression::None, 1), Ok(()));
+}
+
+#[test]
 fn timestamps_outside_the_bounds_name_their_record() {
     let batch = batch_of(Compression::None, &[b"one", b"two"]);
     let bounds = |low: i64, high: i64| BatchLimits {
-        decompressed_bytes_max: 0,
         timestamp_min: Timestamp(1_700_000_000_000 + low),
         timestamp_max: Timestamp(1_700_000_000_000 + high),
+        ..BatchLimits::any_time(0)
     };
     assert_eq!(batch.check(&bounds(0, 0)), Err(BatchError::Timestamp));
     assert_eq!(batch.check(&bounds(1, 1)), Err(BatchError::Timestamp));

@@ -2,9 +2,9 @@
 
 use std::time::Duration;
 
-use super::{Fetched, Partition, fetch_session::FetchPosition};
+use super::{Fetched, Partition, Peers, fetch_session::FetchPosition};
 use crate::{
-    ids::{BrokerId, TopicPartition},
+    ids::TopicPartition,
     sorted::{SortedMap, SortedSet},
     time::{Instant, sooner},
 };
@@ -79,12 +79,13 @@ impl Fetcher {
         }
     }
 
-    /// What is to be asked now. `throttle`: until when broker `me` asks for none of those that are throttled.
+    /// What is to be asked now. `closed_until`: until when none of those that are throttled are asked for.
     pub fn next<'a>(
         &mut self,
         now: Instant,
         partition: impl Fn(TopicPartition) -> Option<&'a Partition>,
-        throttle: Option<(Instant, BrokerId)>,
+        peers: &Peers,
+        closed_until: Option<Instant>,
     ) -> Option<ReplicaFetch> {
         if self.is_asking || self.rests_until > now {
             return None;
@@ -95,17 +96,17 @@ impl Fetcher {
         if self.changed.iter().filter_map(|id| partition(*id)).any(Partition::is_writing) {
             return None;
         }
-        let throttled_for = throttle.and_then(|(until, me)| {
+        let throttled_for = closed_until.and_then(|until| {
             // The throttle may be raised or taken away meanwhile.
             let until = until.min(now + BACKOFF);
-            let is_throttled = |id| partition(id).is_some_and(|partition| partition.is_throttled(me));
+            let is_throttled = |id| partition(id).is_some_and(|partition| partition.is_throttled(peers.me));
             self.rest_all(until, is_throttled).then(|| until.since(now))
         });
         if self.session_epoch == 0 {
             self.told.clear();
             self.changed = self.partitions.clone();
         }
-        let fetch = self.tell_changes(|id| partition(id)?.fetch_position(now));
+        let fetch = self.tell_changes(|id| partition(id)?.fetch_position(now, peers.fetch_bytes_max));
         // A session without partitions ends by itself.
         if self.told.is_empty() {
             let ends = !fetch.forgotten.is_empty();
@@ -174,8 +175,8 @@ impl Fetcher {
     /// Whether an answer for the partition is one to where it is. It goes on from elsewhere then.
     pub fn is_awaited(&mut self, now: Instant, id: TopicPartition, partition: &Partition) -> bool {
         self.changed.insert(id);
-        let position = partition.fetch_position(now);
-        position.zip(self.told.get(&id)).is_some_and(|(position, told)| position.is_same_place(told))
+        let Some(told) = self.told.get(&id) else { return false };
+        partition.fetch_position(now, told.bytes_max).is_some_and(|position| position.is_same_place(told))
     }
 
     /// The leader refused it: it is asked for again after a while.

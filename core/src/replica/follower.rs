@@ -25,8 +25,6 @@ use crate::{
     turn::Turn,
 };
 
-/// `replica.fetch.max.bytes`.
-const FETCH_BYTES: i32 = 1024 * 1024;
 /// After its last Fetch a consumer is expected back for so long.
 const CONSUMER_PATIENCE: Duration = Duration::from_secs(5);
 
@@ -76,13 +74,16 @@ impl Partition {
         is_behind && self.config.follower_throttled.contains(self.id().partition, me)
     }
 
+    fn wants_more(&self) -> bool {
+        matches!(self.role, Role::Follower { mending: None, .. }) && !self.is_writing()
+    }
+
     /// From where it wants more. `None`: for now it wants nothing.
-    pub fn fetch_position(&self, now: Instant) -> Option<FetchPosition> {
-        let is_ready = matches!(self.role, Role::Follower { mending: None, .. }) && !self.is_writing();
-        is_ready.then(|| FetchPosition {
+    pub fn fetch_position(&self, now: Instant, bytes_max: i32) -> Option<FetchPosition> {
+        self.wants_more().then(|| FetchPosition {
             offset: self.log.log_end_offset(),
             log_start: self.log.log_start_offset(),
-            bytes_max: FETCH_BYTES,
+            bytes_max,
             current_leader_epoch: self.leader_epoch(),
             last_fetched_epoch: self.log.latest_epoch(),
             high_watermark: if now < self.read_until { self.high_watermark } else { NO_WATERMARK },
@@ -102,7 +103,7 @@ impl Partition {
     /// The leader's own; `CorruptMessage`, `OffsetOutOfRange` or `UnknownLeaderEpoch` of records that do not follow this log;
     /// `KafkaStorageError` while nothing can be written here.
     pub fn on_fetched(&mut self, turn: &mut Turn<'_>, dir: &mut LogDir, fetched: Fetched) -> Result<(), ErrorCode> {
-        if self.fetch_position(turn.now.monotonic).is_none() {
+        if !self.wants_more() {
             return Ok(());
         }
         if dir.state() != DirState::Online {

@@ -12,9 +12,6 @@ use crate::{
     turn::Turn,
 };
 
-/// How often silent producers are forgotten (`producer.id.expiration.check.interval.ms`).
-const EXPIRATION_CHECK: std::time::Duration = std::time::Duration::from_secs(600);
-
 /// Runs that are gone, by retention or with their topic, may be remembered up to this many and as many as are there.
 const RUNS_UNSWEPT: usize = 1024;
 
@@ -150,7 +147,7 @@ impl Partitions {
             let moved = moved.iter().filter_map(|id| Some((*id, self.partitions.get(id)?)));
             moved.for_each(|(id, partition)| self.replication.touch(id, partition));
         }
-        if is_due(&mut self.expiration_at, now, EXPIRATION_CHECK) {
+        if is_due(&mut self.expiration_at, now, dir.options().producer_expiration_check) {
             for partition in self.partitions.values_mut() {
                 partition.log_mut().expire_producers(turn.now.wall);
             }

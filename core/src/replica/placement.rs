@@ -24,6 +24,8 @@ pub struct Peers {
     pub active: SortedMap<BrokerId, BrokerEpoch>,
     /// `replica.lag.time.max.ms`.
     pub lag_max: Duration,
+    /// `replica.fetch.max.bytes`.
+    pub fetch_bytes_max: i32,
     pub throttle: ThrottleRates,
 }
 

@@ -103,7 +103,7 @@ impl Partitions {
         let closed_until = throttles.follower.closed_until(now, peers.throttle.follower);
         let next = |(leader, fetcher): (&BrokerId, &mut Fetcher)| {
             let partition = |id| partitions.get(&id);
-            Some((*leader, fetcher.next(now, partition, closed_until.map(|until| (until, peers.me)))?))
+            Some((*leader, fetcher.next(now, partition, peers, closed_until)?))
         };
         fetchers.iter_mut().filter_map(next).collect()
     }

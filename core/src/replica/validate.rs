@@ -97,14 +97,16 @@ fn check_size(batch: &Batch, config: &TopicConfig) -> Result<(), AppendRefused> 
 }
 
 fn limits(config: &TopicConfig, now: Timestamp) -> BatchLimits {
+    let compressed_record_bytes_max = config.compressed_record_bytes_max as usize;
+    let any_time = BatchLimits { compressed_record_bytes_max, ..BatchLimits::any_time(DECOMPRESSED_BYTES_MAX) };
     match config.timestamp_type {
         TimestampType::CreateTime => BatchLimits {
-            decompressed_bytes_max: DECOMPRESSED_BYTES_MAX,
             timestamp_min: Timestamp(now.0.saturating_sub(time::long_millis(config.timestamp_before_max))),
             timestamp_max: Timestamp(now.0.saturating_add(time::long_millis(config.timestamp_after_max))),
+            ..any_time
         },
         // The producer's times are overwritten, whatever they are.
-        TimestampType::LogAppendTime => BatchLimits::any_time(DECOMPRESSED_BYTES_MAX),
+        TimestampType::LogAppendTime => any_time,
     }
 }
 
@@ -141,7 +143,10 @@ fn refused_records(batch: &Batch, limits: &BatchLimits, wants_keys: bool, partit
         }
     }
     let refused = match has_untimely {
-        true => refused_batch(BatchError::Timestamp),
+        true => AppendRefused::new(
+            ErrorCode::InvalidTimestamp,
+            "One or more records have been rejected due to invalid timestamp",
+        ),
         false => AppendRefused::new(ErrorCode::InvalidRecord, format!("{KEYLESS} in topic partition {partition}.")),
     };
     AppendRefused { records: wrong, ..refused }

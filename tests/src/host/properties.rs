@@ -6,21 +6,29 @@ use ottla_core::{
     config::{BrokerConfig, ConfigError},
     effect::Address,
     ids::BrokerId,
+    log::DirOptions,
     node::cluster::ClusterOptions,
 };
 
 /// Where clients are sent, if not to where the broker listens: to a proxy, a port that is forwarded, another name of this machine.
 const ADVERTISED: &str = "advertised.listeners";
 
-type SetInQuorum = fn(&mut ClusterOptions, u64);
+/// What a number sets.
+type Set<T> = fn(&mut T, u64);
 
 /// What a member of the quorum is started with. No client is told of these, and a broker on its own has no use for them.
-const QUORUM: [(&str, SetInQuorum); 5] = [
+const QUORUM: [(&str, Set<ClusterOptions>); 5] = [
     ("controller.quorum.election.backoff.max.ms", |of, ms| of.quorum.election_backoff_max = Duration::from_millis(ms)),
     ("controller.quorum.election.timeout.ms", |of, ms| of.quorum.election_timeout = Duration::from_millis(ms)),
     ("controller.quorum.fetch.timeout.ms", |of, ms| of.quorum.fetch_timeout = Duration::from_millis(ms)),
     ("controller.quorum.request.timeout.ms", |of, ms| of.quorum.request_timeout = Duration::from_millis(ms)),
     ("metadata.log.max.record.bytes.between.snapshots", |of, bytes| of.snapshot_bytes = bytes),
+];
+
+/// What a log dir is opened with. No client is told of these either.
+const DIR: [(&str, Set<DirOptions>); 2] = [
+    ("producer.id.expiration.check.interval.ms", |of, ms| of.producer_expiration_check = Duration::from_millis(ms)),
+    ("producer.id.expiration.ms", |of, ms| of.producer_expiration = Duration::from_millis(ms)),
 ];
 
 /// Kafka's names for a time in other units: the row that they stand for, and their milliseconds. The finest that is said counts.
@@ -33,6 +41,7 @@ const COARSE: [(&str, &str, i64); 4] = [
 
 /// Kafka's names that tests commonly set, and that change nothing here which a client could see (decision 18).
 const INERT: [&str; 16] = [
+    "background.threads",
     "controller.socket.timeout.ms",
     "group.coordinator.append.linger.ms",
     "log.cleaner.threads",
@@ -42,7 +51,6 @@ const INERT: [&str; 16] = [
     "log.segment.delete.delay.ms",
     "num.recovery.threads.per.data.dir",
     "num.replica.fetchers",
-    "replica.fetch.max.bytes",
     "replica.high.watermark.checkpoint.interval.ms",
     "replica.socket.timeout.ms",
     "share.coordinator.state.topic.min.isr",
@@ -52,7 +60,7 @@ const INERT: [&str; 16] = [
 ];
 
 /// What cannot be turned off.
-const ALWAYS: [&str; 3] = ["controlled.shutdown.enable", "delete.topic.enable", "log.cleaner.enable"];
+const ALWAYS: [&str; 2] = ["controlled.shutdown.enable", "log.cleaner.enable"];
 
 /// What the host is told in another way, and how.
 const OTHERWISE: [(&str, &str); 5] = [
@@ -83,7 +91,7 @@ pub fn broker_config(properties: &[(String, String)]) -> Result<BrokerConfig, Co
             Some(name) => return Err(ConfigError::InvalidValue { name, why: "it is always true".to_owned() }),
             None if is_inert(name) || COARSE.iter().any(|(coarse, ..)| coarse == name) => {}
             None if name == ADVERTISED => drop(listener(value)?),
-            None if of_quorum(name, value)?.is_some() => {}
+            None if one_of(&QUORUM, name, value)?.is_some() || one_of(&DIR, name, value)?.is_some() => {}
             None => config.set(name, value)?,
         }
     }
@@ -115,7 +123,7 @@ fn listener(value: &str) -> Result<Address, ConfigError> {
 
 /// Sets what the properties say of the quorum. `broker_config` has refused those that cannot be.
 pub(super) fn set_quorum(options: &mut ClusterOptions, properties: &[(String, String)]) {
-    for (set, number) in properties.iter().filter_map(|(name, value)| of_quorum(name, value).ok()?) {
+    for (set, number) in properties.iter().filter_map(|(name, value)| one_of(&QUORUM, name, value).ok()?) {
         set(options, number);
     }
     // A leader that has nothing to say must not be taken for dead.
@@ -123,8 +131,17 @@ pub(super) fn set_quorum(options: &mut ClusterOptions, properties: &[(String, St
     quorum.fetch_wait = quorum.fetch_wait.min(quorum.fetch_timeout.min(quorum.request_timeout) / 4);
 }
 
-fn of_quorum(name: &str, value: &str) -> Result<Option<(SetInQuorum, u64)>, ConfigError> {
-    let Some((name, set)) = QUORUM.into_iter().find(|(known, _)| *known == name) else { return Ok(None) };
+/// What the properties say of a log dir. `broker_config` has refused those that cannot be.
+pub(super) fn dir_options(properties: &[(String, String)]) -> DirOptions {
+    let mut options = DirOptions::default();
+    for (set, number) in properties.iter().filter_map(|(name, value)| one_of(&DIR, name, value).ok()?) {
+        set(&mut options, number);
+    }
+    options
+}
+
+fn one_of<T>(table: &[(&'static str, Set<T>)], name: &str, value: &str) -> Result<Option<(Set<T>, u64)>, ConfigError> {
+    let Some(&(name, set)) = table.iter().find(|(known, _)| *known == name) else { return Ok(None) };
     let why = |_| ConfigError::InvalidValue { name, why: format!("it is a number from 1 to {}", u32::MAX) };
     Ok(Some((set, value.trim().parse::<NonZeroU32>().map_err(why)?.get().into())))
 }
@@ -181,6 +198,15 @@ mod tests {
     }
 
     #[test]
+    fn producers_are_forgotten_when_it_is_said() {
+        let properties = [("producer.id.expiration.ms", "5"), ("producer.id.expiration.check.interval.ms", "7")];
+        let dir = dir_options(&owned(&properties));
+        assert_eq!([dir.producer_expiration, dir.producer_expiration_check], [5, 7].map(Duration::from_millis));
+        assert_eq!(of(&properties), Ok(BrokerConfig::default()));
+        assert!(of(&[("producer.id.expiration.ms", "0")]).is_err());
+    }
+
+    #[test]
     fn clients_are_sent_where_it_is_said() {
         let told = |listener: &str, broker| {
             let properties = [(ADVERTISED, listener)];
@@ -199,8 +225,8 @@ mod tests {
 
     #[test]
     fn nothing_is_passed_over_that_a_client_could_see() {
-        assert_eq!(of(&[("num.replica.fetchers", "4"), ("delete.topic.enable", "true")]), Ok(BrokerConfig::default()));
-        assert_eq!(of(&[("delete.topic.enable", "false")]).unwrap_err(), "delete.topic.enable: it is always true");
+        assert_eq!(of(&[("num.replica.fetchers", "4"), ("log.cleaner.enable", "true")]), Ok(BrokerConfig::default()));
+        assert_eq!(of(&[("log.cleaner.enable", "false")]).unwrap_err(), "log.cleaner.enable: it is always true");
         assert_eq!(of(&[("log.dirs", "/x")]).unwrap_err(), "log.dirs: records are kept where --data says");
         assert_eq!(of(&[("no.such", "1")]).unwrap_err(), "unknown config `no.such`");
         assert!(INERT.iter().chain(&ALWAYS).all(|name| BrokerConfig::row(name).is_none()));

@@ -8,6 +8,7 @@
 //! - 1 by which protocol a member takes part
 //!
 //! Differs from Kafka
+//! - Members come by rising id.
 //! - Of what a request names again, eight repeats are answered and the others left out; Kafka answers all.
 
 use std::sync::Arc;
@@ -45,10 +46,10 @@ impl Groups {
         let mut response = ConsumerGroupDescribeResponse::default();
         let mut named = Named::with_repeats();
         for id in request.group_ids.into_iter().filter(|id| named.takes(id)) {
-            let found = match id.is_empty() {
+            let found = Self::check_consumer_protocol(topics).and_then(|()| match id.is_empty() {
                 true => Err(ErrorCode::InvalidGroupId),
-                false => self.consumer_coordinator(topics, &id),
-            };
+                false => self.coordinator(topics, &id),
+            });
             let mut told = match found {
                 Ok(coordinator) => match coordinator.committed().consumers().get(&*id) {
                     Some(group) => described(topics, ask, group),

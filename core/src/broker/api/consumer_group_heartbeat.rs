@@ -4,7 +4,7 @@
 //! - A member of the consumer protocol (KIP-848) joins with epoch 0, says that it is there and what it has, and is told what it
 //!   is to have; it leaves with epoch -1, a static one with -2 to come back.
 //! - A classic group of consumers becomes a consumer group when the first such member joins, and a classic one again when the last
-//!   goes. Its other members read on (`group.consumer.migration.policy` is always `bidirectional`).
+//!   goes. Its other members read on (as far as `group.consumer.migration.policy` allows).
 //! - Where the cluster's `group.version` is 0 it is UNSUPPORTED_VERSION.
 //! - What changes is committed before the member is told, five seconds at most.
 //!
@@ -12,6 +12,8 @@
 //! - 1 regular expressions; members choose their ids themselves
 //!
 //! Differs from Kafka
+//! - Partitions are assigned anew with each change of a group, as with `group.consumer.assignment.interval.ms=0`; Kafka does it
+//!   once a second at most.
 //! - Which topics a regular expression stands for is looked up with each change of the topics, and not written down; a few
 //!   expressions that RE2 knows are INVALID_REGULAR_EXPRESSION (`core/src/pattern.rs`).
 //! - A group that has become a classic one again is described with what its members have until they have joined again; Kafka tells
@@ -62,13 +64,14 @@ impl Groups {
         ask: Ask,
         (request, sender): (ConsumerGroupHeartbeatRequest, Sender),
     ) -> Handled {
-        let beaten = check(ask, &request).and_then(|()| {
-            let without_words = |error: ErrorCode| Refusal::new(error, String::new());
+        let without_words = |error: ErrorCode| Refusal::new(error, String::new());
+        let checked = Self::check_consumer_protocol(topics).map_err(without_words).and_then(|()| check(ask, &request));
+        let beaten = checked.and_then(|()| {
             let mut beating = beating(&request, sender);
             if beating.member.is_empty() {
                 beating.member = TopicId(turn.rng.uuid()).to_string().into();
             }
-            let coordinator = self.consumer_coordinator(topics, &request.group_id).map_err(without_words)?;
+            let coordinator = self.coordinator(topics, &request.group_id).map_err(without_words)?;
             coordinator.beat(turn.now, topics, (ask.request, &Arc::from(&*request.group_id)), &beating)
         });
         match beaten {

@@ -12,7 +12,7 @@
 //! - With `validate_only` there is no id; Kafka tells one that nobody will have.
 //! - `segment.bytes` may be as small as 1; Kafka wants 1 MiB.
 //! - Configs that no client sees at work (`flush.ms`, `preallocate`, `index.interval.bytes` …) are kept and change nothing.
-//! - `max.decompressed.message.bytes` and `errors.deadletterqueue.group.enable` are INVALID_CONFIG.
+//! - `errors.deadletterqueue.group.enable` is INVALID_CONFIG.
 //! - A cluster tells every config that was not asked for as a default, wherever its value was set.
 //! - With a timeout of 0 the topic is created all the same; Kafka creates nothing.
 //! - Of two new names that make the same metric the second is refused in one request too.

@@ -15,8 +15,6 @@
 //! - Kafka writes the new start down within a minute: a crash may bring deleted records back there.
 //! - Where storage is slower than the timeout, what is moved is REQUEST_TIMED_OUT, and moved all the same.
 
-use std::time::Duration;
-
 use kafka_wire::{
     DeleteRecordsRequest, DeleteRecordsResponse,
     delete_records_request::DeleteRecordsTopic,
@@ -26,6 +24,7 @@ use kafka_wire_core::StrBytes;
 
 use super::{Ask, Handled};
 use crate::{
+    broker::wait::STORAGE_PATIENCE,
     broker::{
         Topics,
         wait::delete_records::{DeleteRecordsWaits, Deletion, MovedStart},
@@ -37,9 +36,6 @@ use crate::{
     time,
     turn::Turn,
 };
-
-/// Storage answers long before this, or is given up.
-const STORAGE_PATIENCE: Duration = Duration::from_secs(60);
 
 impl Topics {
     pub(in crate::broker) fn on_delete_records(

@@ -2,13 +2,14 @@
 //!
 //! Behaviour
 //! - Each topic goes or is refused for itself; one that is named twice is refused.
+//! - With `delete.topic.enable=false` all are TOPIC_DELETION_DISABLED, before version 3 INVALID_REQUEST.
 //! - The answer waits until storage has lost the topics, no longer than the client's timeout.
 //!
 //! Versions
 //! - 4 flexible · 5 error messages · 6 by topic id
 //!
 //! Differs from Kafka
-//! - `delete.topic.enable` cannot be turned off.
+//! - Nothing a client can see.
 
 use kafka_wire::{
     DeleteTopicsRequest, DeleteTopicsResponse, delete_topics_request::DeleteTopicState,
@@ -33,6 +34,10 @@ impl Topics {
         ask: Ask,
         request: DeleteTopicsRequest,
     ) -> Handled {
+        if !self.catalog.config.delete_topics {
+            let error = disabled(turn, ask);
+            return ask.reply(&refusal(request, error));
+        }
         let timeout_ms = request.timeout_ms;
         let asked = asked(request);
         let mut changes = Vec::new();
@@ -99,6 +104,9 @@ pub(in crate::broker) fn decide(
     request: DeleteTopicsRequest,
 ) -> Decision<Due> {
     let refused = refusal(request.clone(), ErrorCode::NotController);
+    if !controller.options().config.delete_topics {
+        return Decision::new(Vec::new(), ask.due(&refusal(request, disabled(turn, ask)), &refused));
+    }
     let asked = asked(request);
     let rows = rows(controller.decided(), &asked);
     let ids: Vec<TopicId> = rows.iter().filter_map(|(_, meant)| Some(meant.as_ref().ok()?.1)).collect();
@@ -113,6 +121,12 @@ pub(in crate::broker) fn decide(
         response.responses = results.collect();
         ask.due(&response, &refused)
     })
+}
+
+fn disabled(turn: &mut Turn<'_>, ask: Ask) -> ErrorCode {
+    let error = if ask.version < 3 { ErrorCode::InvalidRequest } else { ErrorCode::TopicDeletionDisabled };
+    ask.refuse(turn, error);
+    error
 }
 
 /// Every topic is told the same.

@@ -24,7 +24,7 @@
 //! - 15 replica state · 16 node endpoints · 17 replica directory · 18 high watermark of the reader
 //!
 //! Differs from Kafka
-//! - A replica that has not heard of its leader for `replica.lag.time.max.ms` serves no consumers: they ask the leader again.
+//! - A replica that has not heard of its leader yet, or not for `replica.lag.time.max.ms`, serves no consumers: they ask the leader again.
 //! - A client's Fetch with a replica id is refused per partition with TOPIC_AUTHORIZATION_FAILED, as by a Kafka whose client lacks
 //!   ClusterAction.
 //! - A follower ahead of the log's end is told where that is, as if the logs parted there; Kafka's has to ask ListOffsets.
@@ -51,6 +51,7 @@ use kafka_wire_core::{StrBytes, Uuid};
 use super::{Ask, Handled, NamedTopic, keep_last};
 use crate::{
     broker::Topics,
+    config::BrokerConfig,
     effect::Listener,
     error::ErrorCode,
     ids::*,
@@ -67,8 +68,6 @@ use crate::{
 
 pub(in crate::broker) use read::Found;
 
-/// `fetch.max.bytes` of a broker: no answer carries more, but for one batch.
-const BYTES_MAX: i32 = 55 * 1024 * 1024;
 /// The longest wait a client may ask for.
 const WAIT_MAX: Duration = Duration::from_secs(600);
 
@@ -174,13 +173,13 @@ impl Fetching {
 
     pub fn new(
         turn: &Turn<'_>,
+        config: &BrokerConfig,
         ask: Ask,
         request: &FetchRequest,
-        context: FetchContext,
-        partitions: Vec<(FetchKey, FetchPosition)>,
+        (context, partitions): (FetchContext, Vec<(FetchKey, FetchPosition)>),
     ) -> Self {
         let wait = time::span(request.max_wait_ms).min(WAIT_MAX);
-        let bytes_max = request.max_bytes.clamp(0, BYTES_MAX) as u64;
+        let bytes_max = u64::from(config.fetch_bytes_max.min(request.max_bytes.max(0) as u32));
         let reader = Reader::of(ask, request);
         let goes_anywhere = ask.version >= 11 && reader == Reader::Consumer;
         Self {

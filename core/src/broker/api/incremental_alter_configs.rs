@@ -14,7 +14,7 @@
 //! Differs from Kafka
 //! - A broker on its own takes no defaults for all brokers (the broker's empty name).
 //! - Configs that no client sees at work (`flush.ms`, `preallocate`, `index.interval.bytes` …) are kept and change nothing.
-//! - `max.decompressed.message.bytes` and `errors.deadletterqueue.group.enable` are INVALID_CONFIG.
+//! - `errors.deadletterqueue.group.enable` is INVALID_CONFIG.
 //! - Client metrics and loggers have no configs: INVALID_REQUEST. A group has its session timeout and its heartbeat interval.
 //! - Of 10,000 groups at most configs are kept, and of none whose id has more than 1,000 bytes: POLICY_VIOLATION.
 //! - Segments may be as small as 1 byte, and IO threads up to 10,000; Kafka wants 1 MiB, and at most twice as many as before.

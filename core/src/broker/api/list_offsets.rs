@@ -5,6 +5,7 @@
 //!   a time, or the first with the largest time (-3). What lies at or beyond the high watermark is not told: -1 and -1.
 //!   Readers of committed records see no further than to the first transaction that is open.
 //! - Who has a replica id but -1 sees up to the log's end. Brokers do not come here, but kafka-python 3.0.0 to 3.0.11 say 0.
+//! - Replica id -2 is answered by replicas that follow, too.
 //! - A search for a time that needs bytes from storage waits in `wait/list_offsets`.
 //! - There is no tiered storage: what is local begins where the log does (-4), nothing is tiered (-5) and nothing is on
 //!   its way there (-6).
@@ -13,6 +14,7 @@
 //! - A client that names the current leader epoch and is behind is FENCED_LEADER_EPOCH, ahead UNKNOWN_LEADER_EPOCH; a
 //!   partition that is named twice is INVALID_REQUEST, a special time that the version does not have UNSUPPORTED_VERSION,
 //!   an isolation level that there is not UNKNOWN_SERVER_ERROR.
+//! - A replica that does not lead looks at that epoch first, and only then says NOT_LEADER_OR_FOLLOWER.
 //!
 //! Versions
 //! - 2 isolation level · 4 leader epochs · 6 flexible · 7 largest time (KIP-734) · 8 local start (KIP-405)
@@ -67,6 +69,8 @@ const READ_UNCOMMITTED: i8 = 0;
 const READ_COMMITTED: i8 = 1;
 /// `ListOffsetsRequest.CONSUMER_REPLICA_ID`.
 const CONSUMER: i32 = -1;
+/// `ListOffsetsRequest.DEBUGGING_REPLICA_ID`.
+const DEBUGGER: i32 = -2;
 
 impl Topics {
     pub(in crate::broker) fn on_list_offsets(
@@ -118,8 +122,11 @@ impl Topics {
         topic: &str,
         asked: &ListOffsetsPartition,
     ) -> Result<(TopicPartition, TimestampSearch), ErrorCode> {
-        let partition = self.readable(topic, asked.partition_index)?;
+        let partition = self.replica(topic, asked.partition_index)?;
         partition.check_leader_epoch(asked.current_leader_epoch)?;
+        if !partition.is_led() && request.replica_id != DEBUGGER {
+            return Err(ErrorCode::NotLeaderOrFollower);
+        }
         let sight = sight(request);
         let at = |offset, leader_epoch| TimestampSearch::Found { timestamp: Timestamp::NONE, offset, leader_epoch };
         let found = match asked.timestamp {
@@ -139,12 +146,17 @@ impl Topics {
         timestamp: i64,
         sight: Sight,
     ) -> Result<TimestampSearch, ErrorCode> {
-        let log = self.readable_by_id(id)?.log();
+        let log = self.searched(id, sight)?.log();
         let found = match timestamp {
             MAX_TIMESTAMP => log.search_max_timestamp(),
             time => log.search_timestamp(Timestamp(time)),
         };
         self.visible(id, found, sight)
+    }
+
+    /// The replica in which a search goes on. Who sees all of a log relies on no watermark, and so on no leader.
+    pub(in crate::broker) fn searched(&self, id: TopicPartition, sight: Sight) -> Result<&Partition, ErrorCode> {
+        if sight == Sight::All { self.replica_by_id(id) } else { self.readable_by_id(id) }
     }
 
     /// What of a search's end a client may see.
@@ -154,7 +166,7 @@ impl Topics {
         found: TimestampSearch,
         sight: Sight,
     ) -> Result<TimestampSearch, ErrorCode> {
-        let partition = self.readable_by_id(id)?;
+        let partition = self.searched(id, sight)?;
         let seen = match found {
             TimestampSearch::Found { offset, .. } if offset >= partition.end_of(sight) => TimestampSearch::NotFound,
             seen => seen,

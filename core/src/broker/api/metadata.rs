@@ -7,6 +7,7 @@
 //!   UNKNOWN_TOPIC_OR_PARTITION, and the client asks again.
 //! - A topic that is asked for twice is told once.
 //! - A partition whose leader is fenced or has its log dir offline has none (LEADER_NOT_AVAILABLE).
+//! - Version 0 leaves out replicas that are offline, and says REPLICA_NOT_AVAILABLE of their partitions.
 //!
 //! Versions
 //! - 1 controller, internal topics · 2 cluster id · 4 auto-creation is asked for · 5 offline replicas · 7 leader epoch
@@ -69,6 +70,9 @@ impl Topics {
             None => self.catalog.topics().map(|topic| self.told_topic(topic)).collect(),
             Some(asked) => self.told_topics(turn, ask, &asked, request.allow_auto_topic_creation),
         };
+        if ask.version == 0 {
+            response.topics.iter_mut().flat_map(|topic| &mut topic.partitions).for_each(leave_out_offline);
+        }
         if request.include_topic_authorized_operations {
             response.topics.iter_mut().for_each(|topic| topic.topic_authorized_operations = TOPIC_OPERATIONS);
         }
@@ -207,6 +211,15 @@ impl Topics {
 
     fn is_online(&self) -> bool {
         !matches!(self.dir.state(), DirState::Offline(_))
+    }
+}
+
+/// Clients of version 0 look for every replica among the brokers.
+fn leave_out_offline(told: &mut MetadataResponsePartition) {
+    told.replica_nodes.retain(|replica| !told.offline_replicas.contains(replica));
+    told.isr_nodes.retain(|replica| !told.offline_replicas.contains(replica));
+    if told.error_code == 0 && !told.offline_replicas.is_empty() {
+        told.error_code = ErrorCode::ReplicaNotAvailable.code();
     }
 }
 

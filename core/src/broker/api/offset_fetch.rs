@@ -5,6 +5,7 @@
 //!   not told.
 //! - An offset that nobody committed is -1 and no error, of a group that is not there too: clients begin then where they like.
 //! - An offset that was committed for an earlier topic of the same name is not told, unless it came with a retention time.
+//! - Topics whose ids are not known come last.
 //! - Who wants stable offsets is told UNSTABLE_OFFSET_COMMIT of one that an open transaction may change, and asks again.
 //!
 //! Versions
@@ -111,6 +112,11 @@ impl Groups {
             None => offsets.map(|offsets| all(topics, ask, offsets)).unwrap_or_default(),
             Some(asked) => asked.iter().map(|asked| one(turn, topics, ask, (asked, offsets))).collect(),
         };
+        let is_unknown = |told: &OffsetFetchResponseTopics| {
+            told.partitions.first().is_some_and(|row| row.error_code == ErrorCode::UnknownTopicId.code())
+        };
+        let unknown: Vec<_> = told.topics.extract_if(.., |told| is_unknown(told)).collect();
+        told.topics.extend(unknown);
         if is_stable {
             let (recorded, id) = (coordinator.committed(), Arc::from(&*group.group_id));
             told.topics.iter_mut().for_each(|told| withhold_pending(turn, topics, ask, told, (recorded, &id)));

@@ -5,6 +5,7 @@
 //!   consumer finds out whether what it has read was cut off.
 //! - -1 and -1 where nothing is known of that epoch.
 //! - A client that names the current leader epoch and is behind is FENCED_LEADER_EPOCH, ahead UNKNOWN_LEADER_EPOCH.
+//! - A replica that does not lead looks at that epoch first, and only then says NOT_LEADER_OR_FOLLOWER.
 //!
 //! Versions
 //! - 3 replica id, which changes nothing · 4 flexible
@@ -52,9 +53,9 @@ impl Topics {
         topic: &str,
         asked: &OffsetForLeaderPartition,
     ) -> Result<Option<(LeaderEpoch, Offset)>, ErrorCode> {
-        let partition = self.readable(topic, asked.partition)?;
-        partition.check_leader_epoch(asked.current_leader_epoch)?;
-        Ok(partition.end_of_epoch(asked.leader_epoch))
+        let replica = self.replica(topic, asked.partition)?;
+        replica.check_leader_epoch(asked.current_leader_epoch)?;
+        Ok(self.readable_by_id(replica.id())?.end_of_epoch(asked.leader_epoch))
     }
 }
 

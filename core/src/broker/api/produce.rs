@@ -16,6 +16,7 @@
 //! - 5 log start offset · 7 zstd · 8 record errors · 9 flexible · 10 current leader · 12 implicit transaction add · 13 topic ids
 //!
 //! Differs from Kafka
+//! - `max.decompressed.message.bytes` is for what is produced. In Kafka, compaction and searches by time fail at larger records too.
 //! - A transactional batch without a transactional id is TRANSACTIONAL_ID_AUTHORIZATION_FAILED, but alone: Kafka refuses the
 //!   whole request.
 //! - INVALID_RECORD also for what Kafka takes: offsets that are not consecutive in an uncompressed batch, a delete
@@ -315,43 +316,44 @@ fn with_log_start(refused: AppendRefused, log_start: Offset) -> AppendRefused {
 
 /// What the transaction's coordinator says against a batch, as producers understand it.
 fn unverified(version: i16, error: ErrorCode) -> AppendRefused {
-    let refused = |error, message: &str| AppendRefused::new(error, message);
     match error {
         ErrorCode::ProducerFenced => ErrorCode::InvalidProducerEpoch.into(),
         ErrorCode::TransactionAbortable if version < ABORTABLE_FROM => {
-            refused(ErrorCode::InvalidTxnState, "Partition was not added to the transaction")
+            AppendRefused::new(ErrorCode::InvalidTxnState, "Partition was not added to the transaction")
         }
         // Older producers do not try again after all of these; after this one they do.
         ErrorCode::ConcurrentTransactions
         | ErrorCode::NetworkException
         | ErrorCode::CoordinatorLoadInProgress
         | ErrorCode::CoordinatorNotAvailable
-        | ErrorCode::NotCoordinator => {
-            refused(ErrorCode::NotEnoughReplicas, "Unable to verify the partition has been added to the transaction")
-        }
+        | ErrorCode::NotCoordinator => AppendRefused::new(
+            ErrorCode::NotEnoughReplicas,
+            "Unable to verify the partition has been added to the transaction",
+        ),
         error => error.into(),
     }
 }
 
 /// The one batch a partition of a request carries (`ProduceRequest.validateRecords`).
 fn only_batch(version: i16, records: Option<Frame>) -> Result<Batch, AppendRefused> {
-    let refused = |error, message: &str| AppendRefused::new(error, message);
     let bytes = records.map(|records| records.to_bytes()).unwrap_or_default();
     let batch = Batch::parse(bytes).map_err(|why| match why {
-        BatchError::Truncated => {
-            refused(ErrorCode::InvalidRecord, "A Produce request must have exactly one record batch per partition")
-        }
+        BatchError::Truncated => AppendRefused::new(
+            ErrorCode::InvalidRecord,
+            "A Produce request must have exactly one record batch per partition",
+        ),
         BatchError::Magic(magic @ (..0 | 3..)) => {
-            refused(ErrorCode::CorruptMessage, &format!("Invalid magic found in record: {magic}"))
+            AppendRefused::new(ErrorCode::CorruptMessage, format!("Invalid magic found in record: {magic}"))
         }
-        BatchError::Magic(_) => {
-            refused(ErrorCode::InvalidRecord, "A Produce request may only contain record batches with magic version 2")
-        }
-        other => refused(other.code(), other.why()),
+        BatchError::Magic(_) => AppendRefused::new(
+            ErrorCode::InvalidRecord,
+            "A Produce request may only contain record batches with magic version 2",
+        ),
+        other => AppendRefused::new(other.code(), other.why()),
     })?;
     if version < ZSTD_FROM && batch.header().compression() == Ok(Compression::Zstd) {
         let why = "Produce requests before version 7 must not use ZStandard compression";
-        return Err(refused(ErrorCode::UnsupportedCompressionType, why));
+        return Err(AppendRefused::new(ErrorCode::UnsupportedCompressionType, why));
     }
     Ok(batch)
 }

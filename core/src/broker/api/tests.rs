@@ -156,6 +156,20 @@ fn topics_go_by_name_or_by_id_and_not_by_both() {
 }
 
 #[test]
+fn a_broker_may_delete_no_topics() {
+    let mut broker = TestBroker::new();
+    broker.with_topic("one", 1, &[]);
+    broker.topics.catalog.config.set("delete.topic.enable", "false").unwrap();
+    let mut request = DeleteTopicsRequest::default();
+    request.topic_names = vec!["one".into()];
+    for (version, error) in [(2, ErrorCode::InvalidRequest), (3, ErrorCode::TopicDeletionDisabled)] {
+        let asked = broker.ask((Api::DeleteTopics, version), &request, Topics::on_delete_topics);
+        assert_eq!(deleted(&asked.answer()), [(error.code(), None)]);
+    }
+    assert!(broker.topics.catalog.topic_named("one").is_some());
+}
+
+#[test]
 fn every_version_deletes() {
     let mut broker = TestBroker::new();
     for version in Api::DeleteTopics.served().filter(|version| *version < 6) {

@@ -4,11 +4,12 @@
 use kafka_wire::{
     DescribeProducersRequest, DescribeProducersResponse, DescribeTopicPartitionsRequest,
     DescribeTopicPartitionsResponse, FetchRequest, FetchResponse, ListOffsetsRequest, ListOffsetsResponse,
-    ProduceResponse,
+    MetadataRequest, MetadataResponse, OffsetForLeaderEpochRequest, OffsetForLeaderEpochResponse, ProduceResponse,
     describe_producers_request::TopicRequest,
     fetch_request::{FetchPartition, FetchTopic},
     fetch_response::PartitionData,
     list_offsets_request::{ListOffsetsPartition, ListOffsetsTopic},
+    offset_for_leader_epoch_request::{OffsetForLeaderPartition, OffsetForLeaderTopic},
 };
 use kafka_wire_core::Uuid;
 
@@ -162,6 +163,19 @@ fn a_partition_without_a_leader_is_described_without_an_error() {
     assert_eq!((described.error_code, described.leader_id), (0, -1));
 }
 
+#[test]
+fn version_0_of_metadata_tells_no_replica_of_a_broker_that_it_does_not_tell() {
+    let fenced = MetadataRecord::FenceBroker(FenceBrokerRecord { id: BrokerId(3), epoch: 3 });
+    let mut broker = broker(2, &[fenced]);
+    let mut request = MetadataRequest::default();
+    for (version, error, replicas) in [(0, ErrorCode::ReplicaNotAvailable.code(), &[2, 1][..]), (1, 0, &[2, 1, 3])] {
+        request.topics = (version == 0).then(Vec::new);
+        let answer: MetadataResponse = broker.ask((Api::Metadata, version), &request, Topics::on_metadata).answer();
+        let told = &answer.topics[0].partitions[0];
+        assert_eq!((told.error_code, &told.replica_nodes[..], told.leader_id), (error, replicas, 2));
+    }
+}
+
 /// `kafka-transactions find-hanging --broker-id` asks a broker about all that it has.
 #[test]
 fn a_follower_says_which_producers_it_remembers() {
@@ -242,17 +256,64 @@ fn replicate(broker: &mut TestBroker, high_watermark: Offset) {
 
 /// The error with which the end of the partition is told.
 fn latest(broker: &mut TestBroker, version: i16) -> i16 {
+    latest_for(broker, version, -1, -1).0
+}
+
+/// And the end, for who names a replica id and a leader epoch.
+fn latest_for(broker: &mut TestBroker, version: i16, replica: i32, epoch: LeaderEpoch) -> (i16, Offset) {
     let mut partition = ListOffsetsPartition::default();
-    partition.timestamp = -1;
+    (partition.timestamp, partition.current_leader_epoch) = (-1, epoch);
     let mut topic = ListOffsetsTopic::default();
     (topic.name, topic.partitions) =
         (broker.topics.catalog.topic(PARTITION.topic).unwrap().name.as_str().into(), vec![partition]);
     let mut request = ListOffsetsRequest::default();
-    (request.replica_id, request.topics) = (-1, vec![topic]);
+    (request.replica_id, request.topics) = (replica, vec![topic]);
     let asked = broker.ask((Api::ListOffsets, version), &request, |topics, turn, ask, request| {
         topics.on_list_offsets(turn, ask, request, &mut Default::default())
     });
-    asked.answer::<ListOffsetsResponse>().topics[0].partitions[0].error_code
+    let told = &asked.answer::<ListOffsetsResponse>().topics[0].partitions[0];
+    (told.error_code, told.offset)
+}
+
+#[test]
+fn a_follower_looks_at_the_epoch_before_it_says_that_it_does_not_lead() {
+    let mut broker = broker(2, &[]);
+    elect(&mut broker, BrokerId(3));
+    let errors = [ErrorCode::FencedLeaderEpoch, ErrorCode::NotLeaderOrFollower, ErrorCode::UnknownLeaderEpoch];
+    for (epoch, error) in (0..).zip(errors) {
+        let fetched = told(&fetch(&mut broker, 10, |_, partition| partition.current_leader_epoch = epoch));
+        let (mut request, mut topic, mut partition) = (
+            OffsetForLeaderEpochRequest::default(),
+            OffsetForLeaderTopic::default(),
+            OffsetForLeaderPartition::default(),
+        );
+        partition.current_leader_epoch = epoch;
+        (topic.topic, topic.partitions) = ("t".into(), vec![partition]);
+        request.topics = vec![topic];
+        let asked = broker.ask((Api::OffsetForLeaderEpoch, 4), &request, Topics::on_offset_for_leader_epoch);
+        let ended = asked.answer::<OffsetForLeaderEpochResponse>().topics[0].partitions[0].error_code;
+        assert_eq!([fetched.error_code, ended, latest_for(&mut broker, 5, -1, epoch).0], [error.code(); 3]);
+    }
+}
+
+#[test]
+fn a_follower_tells_the_end_of_its_log_to_who_debugs() {
+    let mut broker = broker(2, &[]);
+    replicate(&mut broker, 2);
+    let refused = (ErrorCode::NotLeaderOrFollower.code(), -1);
+    assert_eq!([-2, -1, 0].map(|replica| latest_for(&mut broker, 5, replica, -1)), [(0, 4), refused, refused]);
+}
+
+#[test]
+fn a_broker_bounds_what_it_fetches_and_what_is_fetched_of_it() {
+    let mut follower = broker(2, &[set(ResourceKind::Broker, "1", "replica.fetch.max.bytes", "7")]);
+    assert_eq!(follower.topics.partitions.take_fetches(follower.now.monotonic)[0].1.named[0].1.bytes_max, 7);
+
+    let mut leader = broker(1, &[set(ResourceKind::Broker, "1", "fetch.max.bytes", "1024")]);
+    (0..100).for_each(|_| _ = leader.append(PARTITION.topic, 0, &[1]));
+    let asked = fetch(&mut leader, 16, |request, _| request.replica_state.replica_id = 2);
+    let size = batch(&[1]).size();
+    assert_eq!(told(&asked).records.unwrap().len(), 1024 / size * size);
 }
 
 /// KIP-207: the leader before it may have acknowledged the second batch.

@@ -4,12 +4,10 @@
 #[cfg(test)]
 mod tests;
 
-use std::time::Duration;
-
 use bytes::Bytes;
 use kafka_wire::FetchRequest;
 
-use super::Released;
+use super::{Released, STORAGE_PATIENCE};
 use crate::{
     broker::{
         Topics,
@@ -32,9 +30,6 @@ use crate::{
     trace::{Event, event::WaitReason},
     turn::Turn,
 };
-
-/// Storage answers long before this, or is given up.
-const LOAD_PATIENCE: Duration = Duration::from_secs(60);
 
 #[derive(Clone, Debug, Default)]
 pub(in crate::broker) struct FetchWaits {
@@ -124,14 +119,14 @@ impl FetchWaits {
         mut request: FetchRequest,
     ) -> Handled {
         let begun = self.sessions.begin(turn.now.monotonic, session_ask(&mut request, ask.version));
-        let (context, partitions) = match begun {
+        let begun = match begun {
             Ok(begun) => begun,
             Err(error) => return refuse_session(turn, ask, error),
         };
         if request.session_epoch <= 0 && request.session_id != 0 && ask.version >= 7 {
             turn.note(Event::FetchSessionClosed { session: request.session_id });
         }
-        let fetching = Fetching::new(turn, ask, &request, context, partitions);
+        let fetching = Fetching::new(turn, &topics.catalog.config, ask, &request, begun);
         self.look(turn, topics, fetching)
     }
 
@@ -264,7 +259,11 @@ impl FetchWaits {
             cold.into_iter().map(|(index, range)| (topics.dir.load(turn, &range), index, range)).collect();
         turn.note(Event::RequestParked { request: fetching.ask.request, why: WaitReason::ColdRead });
         let keys = loads.iter().map(|(io, ..)| *io).collect();
-        self.cold.park(turn.now.monotonic + LOAD_PATIENCE, keys, ColdFetch { fetching, found, loads, is_stale: false });
+        self.cold.park(
+            turn.now.monotonic + STORAGE_PATIENCE,
+            keys,
+            ColdFetch { fetching, found, loads, is_stale: false },
+        );
         Handled::Parked
     }
 

@@ -94,7 +94,7 @@ impl OffsetSearch {
         let (Some(first), Some((range, at_or_after))) = (self.cold.front(), self.loading.take()) else {
             return Ok(TimestampSearch::NotFound);
         };
-        let log = topics.readable_by_id(first.id)?.log();
+        let log = topics.searched(first.id, first.sight)?.log();
         if log.is_stale(&range) || log.has_let_go_of(&range) {
             return topics.search(first.id, first.timestamp, first.sight);
         }
@@ -106,7 +106,7 @@ impl OffsetSearch {
         let (Some(first), Some((range, _))) = (self.cold.front(), self.loading.take()) else {
             return Ok(TimestampSearch::NotFound);
         };
-        let log = topics.readable_by_id(first.id)?.log();
+        let log = topics.searched(first.id, first.sight)?.log();
         match log.has_let_go_of(&range) {
             true => topics.search(first.id, first.timestamp, first.sight),
             false => Err(ErrorCode::KafkaStorageError),

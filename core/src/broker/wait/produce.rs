@@ -1,8 +1,6 @@
 //! Produces that wait for the high watermark or for storage (Kafka's `DelayedProduce`).
 
-use std::time::Duration;
-
-use super::Released;
+use super::{Released, STORAGE_PATIENCE};
 use crate::{
     broker::{
         Topics,
@@ -21,9 +19,6 @@ use crate::{
     trace::{Event, event::WaitReason},
     turn::Turn,
 };
-
-/// acks=1 has no time-out in Kafka. Storage answers long before this, or is given up.
-const FLUSH_PATIENCE: Duration = Duration::from_secs(60);
 
 /// The end that a partition has to reach.
 #[derive(Clone, Copy, Debug)]
@@ -125,7 +120,7 @@ impl ProduceWaits {
         }
         let (why, timeout) = match produce.is_all {
             true => (WaitReason::HighWatermark, time::span(timeout)),
-            false => (WaitReason::Flush, FLUSH_PATIENCE),
+            false => (WaitReason::Flush, STORAGE_PATIENCE),
         };
         turn.note(Event::RequestParked { request: produce.ask.request, why });
         let mut keys: Vec<TopicPartition> = produce.awaited.iter().map(|awaited| awaited.id).collect();

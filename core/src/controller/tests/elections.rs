@@ -247,16 +247,23 @@ fn leaders_are_asked_for() {
 
 #[test]
 fn every_now_and_then_preferred_leaders_get_their_partitions_back() {
-    let mut cluster = Cluster::of(2);
-    let topic = cluster.assigned("t", &[&[1, 2]]);
-    cluster.fence(1);
-    cluster.unfence(1);
-    let wanted = proposal(&cluster, topic, &[2, 1]);
-    alter(&mut cluster, 2, wanted).unwrap();
-    assert_eq!(cluster.state(topic, 0).0, Some(2));
-    let due = cluster.controller.balance();
-    cluster.carry_out(due);
-    assert_eq!(cluster.state(topic, 0).0, Some(1));
+    for (is_enabled, leaders) in [(true, [2, 1]), (false, [2, 2])] {
+        let mut cluster = Cluster::with(|options| {
+            (options.config.auto_leader_rebalance, options.config.leader_imbalance_check_seconds) = (is_enabled, 2);
+        });
+        (1..=2).for_each(|id| cluster.join(id));
+        let topic = cluster.assigned("t", &[&[1, 2]]);
+        cluster.fence(1);
+        cluster.unfence(1);
+        let wanted = proposal(&cluster, topic, &[2, 1]);
+        alter(&mut cluster, 2, wanted).unwrap();
+        for (millis, leader) in [1_999, 2_000].into_iter().zip(leaders) {
+            while let Some(due) = cluster.controller.next_due(cluster.now + Duration::from_millis(millis), true) {
+                cluster.carry_out(due);
+            }
+            assert_eq!(cluster.state(topic, 0).0, Some(leader), "after {millis} ms");
+        }
+    }
 }
 
 /// A topic on 2 and 3, of which 2 leads alone and 3 is eligible.

@@ -119,6 +119,30 @@ impl Stage {
 }
 
 #[test]
+fn a_group_changes_its_kind_as_far_as_the_policy_allows() {
+    use crate::config::group::MigrationPolicy::*;
+    for (policy, is_upgraded, is_joined, is_downgraded) in [
+        (Bidirectional, true, true, true),
+        (Upgrade, true, true, false),
+        (Downgrade, false, true, true),
+        (Disabled, false, false, false),
+    ] {
+        let ((mut classic, _), (mut mixed, _)) = (Stage::of_one(), Stage::mixed());
+        (classic.coordinator.options.migration_policy, mixed.coordinator.options.migration_policy) = (policy, policy);
+        let refusal = classic.beat(&beating("m", 0, &[])).err().map(|refusal| refusal.error);
+        assert_eq!(refusal, (!is_upgraded).then_some(ErrorCode::GroupIdNotFound), "{policy:?}");
+        assert_eq!(
+            mixed.joined("", &[]).error,
+            (!is_joined).then_some(ErrorCode::InconsistentGroupProtocol),
+            "{policy:?}"
+        );
+        mixed.beat(&beating("m", LEAVING, &[])).unwrap();
+        mixed.settle(0);
+        assert_eq!(mixed.kind()[0].0, if is_downgraded { "classic" } else { "consumer" }, "{policy:?}");
+    }
+}
+
+#[test]
 fn a_classic_member_gives_up_what_the_coordinator_assigns_to_another() {
     let (mut stage, before) = Stage::mixed();
     assert_eq!(stage.kind(), [("consumer", "Reconciling")]);

@@ -9,6 +9,8 @@ pub struct DirOptions {
     pub hot_bytes_max: u64,
     /// `producer.id.expiration.ms`.
     pub producer_expiration: Duration,
+    /// `producer.id.expiration.check.interval.ms`: how often such producers are looked for.
+    pub producer_expiration_check: Duration,
     /// `log.flush.offset.checkpoint.interval.ms`: how often recovery points are written, at least.
     pub checkpoint: Duration,
     /// `replica.high.watermark.checkpoint.interval.ms`.
@@ -28,6 +30,7 @@ impl Default for DirOptions {
         Self {
             hot_bytes_max: 64 * 1024 * 1024,
             producer_expiration: Duration::from_secs(86_400),
+            producer_expiration_check: Duration::from_secs(600),
             checkpoint: Duration::from_secs(60),
             high_watermarks: Duration::from_secs(5),
             checkpoint_bytes: 16 * 1024 * 1024,

@@ -13,7 +13,13 @@ fn ids(ids: &[i32]) -> Vec<BrokerId> {
 /// Broker 1 leads, and knows of runs 101, 102 and 103 of brokers 1, 2 and 3.
 fn leader(in_sync: &[i32]) -> Leader {
     let active = (1..=3).map(|id| (BrokerId(id), 100 + i64::from(id))).collect();
-    let peers = Arc::new(Peers { me: BrokerId(1), active, lag_max: LAG, throttle: ThrottleRates::default() });
+    let peers = Arc::new(Peers {
+        me: BrokerId(1),
+        active,
+        lag_max: LAG,
+        fetch_bytes_max: 1 << 20,
+        throttle: ThrottleRates::default(),
+    });
     let (replicas, in_sync) = (ids(&[1, 2, 3]), ids(in_sync));
     let placement = Placement { leader: Some(BrokerId(1)), leader_epoch: 4, partition_epoch: 7, replicas, in_sync };
     Leader::new(Instant(0), peers, placement, START)

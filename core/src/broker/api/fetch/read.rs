@@ -1,6 +1,6 @@
 //! What the partitions have for a Fetch, and what they learn from it (`ReplicaManager.readFromLog`).
 
-use super::{BYTES_MAX, Fetching, Reader};
+use super::{Fetching, Reader};
 use crate::{
     broker::{Topics, current_leader::add_endpoint},
     config::value::ReplicaSelector,
@@ -85,7 +85,7 @@ impl Topics {
         let mut found = Found::default();
         for (key, position) in &fetching.partitions {
             let left = fetching.bytes_max.saturating_sub(found.bytes);
-            let bytes_max = left.min(position.bytes_max.max(0) as u64).min(BYTES_MAX as u64) as u32;
+            let bytes_max = left.min(position.bytes_max.max(0) as u64) as u32;
             match self.read_partition((now, fetching), key, *position, (bytes_max, found.bytes == 0)) {
                 Ok((told, read)) => {
                     found.is_urgent |= is_urgent(position, &told);
@@ -161,9 +161,9 @@ impl Topics {
         id: TopicPartition,
         known: LeaderEpoch,
     ) -> Result<&Partition, ErrorCode> {
-        let here = self.partitions.get(id).filter(|_| fetching.rack.is_some());
+        let here = self.partitions.get(id).filter(|_| fetching.replica().is_none());
         here.map_or(Ok(()), |here| here.check_leader_epoch(known))?;
-        let partition = match here.filter(|here| self.partitions.is_readable(now, here)) {
+        let partition = match here.filter(|here| fetching.rack.is_some() && self.partitions.is_readable(now, here)) {
             Some(replica) => replica,
             None => self.partition(id.topic, id.partition)?,
         };

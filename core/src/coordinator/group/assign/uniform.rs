@@ -65,10 +65,11 @@ fn least_of(takers: &[usize], counts: &[u32]) -> Option<usize> {
     takers.iter().copied().min_by_key(|index| counts[*index])
 }
 
-/// Looks once at every partition of who has more than `kept`. True if any moved.
+/// Looks once at every partition of who has more than `kept`, from the last: as in Kafka, members keep their first.
+/// True if any moved.
 fn balance(owners: &mut SortedMap<TopicPartition, usize>, counts: &mut [u32], takers: &Takers, kept: u32) -> bool {
     let mut has_moved = false;
-    for (partition, owner) in owners.iter_mut() {
+    for (partition, owner) in owners.iter_mut().rev() {
         if counts[*owner] <= kept {
             continue;
         }

@@ -14,6 +14,7 @@ use super::{
     draft::Draft,
 };
 use crate::{
+    config::group::MigrationPolicy,
     coordinator::{
         Classic, GroupId, MemberId, Refusal, TopicView,
         group::classic::{CONSUMERS, Member},
@@ -32,16 +33,23 @@ const SAID_BYTES_MAX: usize = 1024 * 1024;
 /// The group that a classic one becomes, and the records that say so.
 ///
 /// # Errors
-/// `GroupIdNotFound` where its members are no consumers, assign in a way that only they understand, or have said too much.
+/// `GroupIdNotFound` where its members are no consumers, assign in a way that only they understand, or have said too much; or where
+/// the policy is against it.
 pub(in crate::coordinator) fn upgrade(
     (id, classic): (&GroupId, &Classic),
     topics: &dyn TopicView,
+    policy: MigrationPolicy,
 ) -> Result<(ConsumerGroup, Vec<OffsetsRecord>), Refusal> {
     let none = ConsumerGroup::default();
     let mut draft = Draft::new(id, &none);
     draft.records.push(OffsetsRecord::GroupMetadata { group: Arc::clone(id), value: None });
     if !classic.is_empty() {
-        take_over(&mut draft, classic, topics).map_err(|why| {
+        let taken = if policy.may_upgrade() {
+            take_over(&mut draft, classic, topics)
+        } else {
+            Err("online upgrade is disabled")
+        };
+        taken.map_err(|why| {
             let why = format!("Cannot upgrade classic group {id} to consumer group because {why}.");
             Refusal::new(ErrorCode::GroupIdNotFound, why)
         })?;

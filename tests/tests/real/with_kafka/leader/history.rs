@@ -58,7 +58,13 @@ impl History {
     }
 
     pub fn set_brokers(&mut self, active: &SortedMap<BrokerId, BrokerEpoch>) {
-        let peers = Peers { me: LEADER, active: active.clone(), lag_max: LAG_MAX, throttle: ThrottleRates::default() };
+        let peers = Peers {
+            me: LEADER,
+            active: active.clone(),
+            lag_max: LAG_MAX,
+            fetch_bytes_max: 1 << 20,
+            throttle: ThrottleRates::default(),
+        };
         self.partitions.set_peers(&mut self.around.turn(), peers);
         self.tell(format!(
             "brokers{}",
