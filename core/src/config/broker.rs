@@ -84,8 +84,6 @@ configs! { BrokerConfig;
     replica_selector: ReplicaSelector = "replica.selector.class", false, "";
     /// Of topics that do not set their own.
     unclean_leader_election: bool = "unclean.leader.election.enable", true, "false";
-    /// How often the controller looks for such elections to hold.
-    unclean_election_check: Duration = "unclean.leader.election.interval.ms", false, "300000", positive;
     /// Whether the controller gives partitions back to their preferred leaders by itself.
     auto_leader_rebalance: bool = "auto.leader.rebalance.enable", false, "true";
     /// How often it does.

@@ -34,7 +34,7 @@ impl<A> Controller<A> {
         if options.balance_interval().is_some_and(|interval| is_due(self.rounds.balance, interval, now)) {
             return Some(end_round(self.balance(), &mut self.rounds.balance, now));
         }
-        if is_due(self.rounds.unclean, options.config.unclean_election_check, now) {
+        if is_due(self.rounds.unclean, options.unclean_interval, now) {
             return Some(end_round(self.elect_uncleanly(), &mut self.rounds.unclean, now));
         }
         if is_due(self.rounds.no_op, options.no_op_interval, now) {
@@ -50,7 +50,7 @@ impl<A> Controller<A> {
         }
         let options = &self.rules.options;
         let balance = options.balance_interval().map(|interval| self.rounds.balance + interval);
-        let unclean = Some(self.rounds.unclean + options.config.unclean_election_check);
+        let unclean = Some(self.rounds.unclean + options.unclean_interval);
         let no_op = Some(self.rounds.no_op + options.no_op_interval);
         let stale = self.heartbeats.next_deadline(self.end());
         sooner(sooner(stale, balance), sooner(unclean, no_op))

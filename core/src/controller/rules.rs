@@ -25,6 +25,8 @@ pub struct ControllerOptions {
     pub ids_are_locked: bool,
     /// `metadata.max.idle.interval.ms`: a record that says nothing is written so often, for followers to see a leader at work.
     pub no_op_interval: Duration,
+    /// `unclean.leader.election.interval.ms`, which Kafka tells no client of.
+    pub unclean_interval: Duration,
 }
 
 impl ControllerOptions {
@@ -37,6 +39,7 @@ impl ControllerOptions {
             limits: CatalogLimits::default(),
             ids_are_locked: false,
             no_op_interval: Duration::from_millis(500),
+            unclean_interval: Duration::from_secs(300),
         }
     }
 

@@ -35,8 +35,7 @@ pub struct History {
 impl History {
     pub fn new(seed: u64) -> Self {
         let mut options = ControllerOptions::new("cluster", BrokerId(1));
-        (options.config.leader_imbalance_check_seconds, options.config.unclean_election_check) =
-            (ROUND.as_secs(), ROUND);
+        (options.config.leader_imbalance_check_seconds, options.unclean_interval) = (ROUND.as_secs(), ROUND);
         let mut history = Self {
             controller: Controller::new(options, Image::default(), 0),
             moment: Moment { now: Instant(0), next_offset: 0 },
