@@ -84,11 +84,25 @@ pub fn kcat() -> Result<Command, String> {
 /// # Errors
 /// Java is missing, or Apache Kafka is and cannot be fetched.
 pub fn kafka(options: &[&str], program: &str) -> Result<Command, String> {
+    java(&[jars()?.join("*")], options, program)
+}
+
+/// `kafka`, with Apache Kafka's own tests and all that they need, and the classes in the folder `own`.
+///
+/// # Errors
+/// Those of `kafka`.
+pub fn kafkas_tests(own: &Path, options: &[&str], program: &str) -> Result<Command, String> {
+    static JARS: LazyLock<Result<PathBuf, String>> =
+        LazyLock::new(|| kept(folder("kafkas-tests"), "kafkas-tests/pom.xml", fetch_jars));
+    java(&[own.to_owned(), JARS.clone()?.join("*")], options, program)
+}
+
+fn java(class_path: &[PathBuf], options: &[&str], program: &str) -> Result<Command, String> {
     static JAVA: LazyLock<Result<PathBuf, String>> =
         LazyLock::new(|| found("java", "OTTLA_JAVA", "-version", "openjdk-17-jdk-headless"));
     let mut command = Command::new(JAVA.clone()?);
     command.args(options).args(["-Dfile.encoding=UTF-8", "-Dorg.slf4j.simpleLogger.defaultLogLevel=error"]);
-    command.arg("-cp").arg(jars()?.join("*")).arg(program);
+    command.arg("-cp").arg(std::env::join_paths(class_path).map_err(|why| why.to_string())?).arg(program);
     Ok(command)
 }
 

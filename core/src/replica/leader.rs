@@ -10,7 +10,8 @@
 //! *maximal* in-sync set.
 //!
 //! Differs from Kafka: a leader that stays into another epoch forgets where its followers are, since somebody else may have led in
-//! between. And the high watermark moves as soon as a replica that was joining is refused or fenced; Kafka's with the next records.
+//! between. And the high watermark moves as soon as a replica that was joining is refused, fenced or found to lag; Kafka's with the
+//! next records.
 
 use std::{cmp::Ordering, sync::Arc};
 

@@ -136,7 +136,7 @@ impl Partitions {
     }
 
     /// Retention, checkpoints, producers that are silent for long, and a dir that may be writable again. Gives partitions
-    /// whose logs begin elsewhere by that.
+    /// whose logs begin elsewhere by that, or whose watermarks moved.
     pub fn on_tick(&mut self, turn: &mut Turn<'_>, dir: &mut LogDir, config: &BrokerConfig) -> Vec<TopicPartition> {
         let (now, mut moved) = (turn.now.monotonic, Vec::new());
         dir.on_tick(turn);
@@ -160,7 +160,7 @@ impl Partitions {
         {
             self.partitions.iter().for_each(|(id, partition)| dir.note_high_watermark(*id, partition.high_watermark()));
         }
-        self.look_for_laggards(turn);
+        moved.extend(self.look_for_laggards(turn));
         moved
     }
 

@@ -183,17 +183,24 @@ impl Partitions {
         }
     }
 
-    /// Every now and then leaders look who fell behind (`ReplicaManager.maybeShrinkIsr`).
-    pub(super) fn look_for_laggards(&mut self, turn: &Turn<'_>) {
-        let Some(every) = self.replication.peers.as_ref().map(|peers| peers.lag_max / 2) else { return };
+    /// Every now and then leaders look who fell behind (`ReplicaManager.maybeShrinkIsr`). Gives partitions whose watermark moved
+    /// by that.
+    pub(super) fn look_for_laggards(&mut self, turn: &mut Turn<'_>) -> Vec<TopicPartition> {
+        let mut moved = Vec::new();
+        let Some(every) = self.replication.peers.as_ref().map(|peers| peers.lag_max / 2) else { return moved };
         if is_due(&mut self.replication.laggards_at, turn.now.monotonic, every) {
             for (id, partition) in self.partitions.iter_mut() {
                 partition.count_fetches(turn, &self.replication.fetched_at);
                 if partition.may_shrink(turn) {
                     self.replication.proposing.insert(*id);
                 }
+                // L3: a replica that was about to join and stays behind has no set to be taken out of. Its time is just over.
+                if partition.advance(turn) {
+                    moved.push(*id);
+                }
             }
         }
+        moved
     }
 
     /// What is to be asked of the controller now, once. Each ends in `on_proposal_answer`.

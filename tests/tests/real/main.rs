@@ -9,6 +9,7 @@ mod tools;
 mod with_franz_go;
 mod with_kafka;
 mod with_kafkajs;
+mod with_kafkas_tests;
 mod with_kcat;
 mod with_python;
 

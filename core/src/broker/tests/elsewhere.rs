@@ -1,5 +1,6 @@
-//! A partition of three brokers, each in a rack of its own: who is sent where (KIP-951), who reads from whom (KIP-392), and how fast
-//! a replica that is not in sync gets its records.
+//! A partition of three brokers, each in a rack of its own: who is sent where (KIP-951), and who reads from whom (KIP-392).
+
+mod lagging;
 
 use kafka_wire::{
     DescribeProducersRequest, DescribeProducersResponse, DescribeTopicPartitionsRequest,
@@ -310,7 +311,7 @@ fn a_broker_bounds_what_it_fetches_and_what_is_fetched_of_it() {
     assert_eq!(follower.topics.partitions.take_fetches(follower.now.monotonic)[0].1.named[0].1.bytes_max, 7);
 
     let mut leader = broker(1, &[set(ResourceKind::Broker, "1", "fetch.max.bytes", "1024")]);
-    (0..100).for_each(|_| _ = leader.append(PARTITION.topic, 0, &[1]));
+    (0..100).for_each(|_| leader.append(PARTITION.topic, 0, &[1]));
     let asked = fetch(&mut leader, 16, |request, _| request.replica_state.replica_id = 2);
     let size = batch(&[1]).size();
     assert_eq!(told(&asked).records.unwrap().len(), 1024 / size * size);
@@ -384,94 +385,4 @@ fn a_leader_tells_a_watermark_at_once_to_who_serves_consumers() {
     assert!(!is_answered(Offset::MAX));
     assert!(is_answered(0));
     assert!(!is_answered(2));
-}
-
-#[test]
-fn a_throttled_replica_gets_no_more_than_its_leader_may_send() {
-    let configs = [
-        set(ResourceKind::Topic, "t", "leader.replication.throttled.replicas", "0:1"),
-        set(ResourceKind::Broker, "1", "leader.replication.throttled.rate", "100"),
-    ];
-    let mut broker = broker(1, &configs);
-    broker.append(PARTITION.topic, 0, &[1; 20]);
-    let size = batch(&[1; 20]).size();
-    let mut bytes = |replica: i32, at| {
-        broker.now.monotonic = Instant::from_millis(at);
-        let asked = fetch(&mut broker, 17, |request, _| {
-            (request.replica_state.replica_id, request.replica_state.replica_epoch) = (replica, i64::from(replica));
-        });
-        told(&asked).records.unwrap_or_default().len()
-    };
-    assert_eq!(bytes(3, 10), size);
-    assert_eq!(bytes(3, 20), 0);
-    assert_eq!(bytes(2, 30), size, "who is in sync stays so");
-    let paid = 10 + 2 * size as u64 * 10;
-    assert_eq!(bytes(3, paid - 20), 0);
-    assert_eq!(bytes(3, paid + 10), size);
-}
-
-#[test]
-fn a_throttled_replica_asks_for_no_more_than_it_may_fetch() {
-    let configs = [
-        set(ResourceKind::Topic, "t", "follower.replication.throttled.replicas", "*"),
-        set(ResourceKind::Broker, "", "follower.replication.throttled.rate", "100"),
-    ];
-    let mut broker = broker(2, &configs);
-    let mut records = batch(&[1; 20]);
-    records.place(0, 0);
-    let records = records.to_bytes();
-    let paid = 1 + records.len() as u64 * 10;
-    let fetched = crate::replica::Fetched { error: None, high_watermark: 90, log_start: 0, diverging: None, records };
-    let now = broker.now.monotonic;
-    assert_eq!(broker.topics.partitions.take_fetches(now).len(), 1);
-    broker.turn(|topics, turn| {
-        let answer = ReplicaFetched { session: 0, partitions: vec![(PARTITION, fetched)] };
-        topics.partitions.on_replicated(turn, &mut topics.dir, BrokerId(2), answer)
-    });
-    broker.commit();
-    assert_eq!(broker.topics.partitions.take_fetches(now), []);
-    let next = broker.topics.next_deadline(now).expect("it goes on");
-    assert!(next <= Instant::from_millis(paid));
-    assert_eq!(broker.topics.partitions.take_fetches(Instant::from_millis(paid - 1)), []);
-    assert_eq!(broker.topics.partitions.take_fetches(Instant::from_millis(paid + 10)).len(), 1);
-}
-
-/// Of broker 2.
-fn open_session(broker: &mut TestBroker) -> i32 {
-    let opened = fetch(broker, 15, |request, _| (request.replica_state.replica_id, request.session_epoch) = (2, 0));
-    opened.answer::<FetchResponse>().session_id
-}
-
-/// P2.
-#[test]
-fn a_consumer_that_names_the_session_of_a_follower_does_not_make_it_pass_a_partition_over() {
-    let mut broker = broker(1, &[]);
-    let session = open_session(&mut broker);
-    broker.append(PARTITION.topic, 0, &[1]);
-    let named = fetch(&mut broker, 15, |request, _| (request.session_id, request.session_epoch) = (session, 1));
-    assert_eq!((named.answer::<FetchResponse>().error_code, broker.waits.fetch.missed(&broker.topics)), (0, None));
-}
-
-#[test]
-fn a_follower_that_fell_silent_while_nothing_was_written_gets_no_new_time_by_an_append() {
-    for is_silent in [false, true] {
-        let mut broker = broker(1, &[]);
-        let follow = |broker: &mut TestBroker, session: (i32, i32)| {
-            let mut request = FetchRequest::default();
-            (request.replica_state.replica_id, (request.session_id, request.session_epoch)) = (2, session);
-            ask_fetch(broker, 15, &request);
-        };
-        let tick = |broker: &mut TestBroker| {
-            broker.turn(|topics, turn| topics.partitions.on_tick(turn, &mut topics.dir, &topics.catalog.config))
-        };
-        tick(&mut broker);
-        let session = open_session(&mut broker);
-        broker.now.monotonic = broker.now.monotonic + broker.topics.catalog.config.replica_lag_max * 2;
-        if !is_silent {
-            follow(&mut broker, (session, 1));
-        }
-        broker.append(PARTITION.topic, 0, &[1]);
-        tick(&mut broker);
-        assert_eq!(broker.topics.partitions.get(PARTITION).unwrap().is_changing_in_sync(), is_silent);
-    }
 }

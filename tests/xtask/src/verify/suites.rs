@@ -83,6 +83,7 @@ const ALL: &[Suite] = {
         // Go builds its own library first, which alone takes longer than the others have.
         Suite::new("franz-go", Cargo, Full, Programs(with_franz_go)).needs(&[Tool::Go]).optional(),
         Suite::new("Apache Kafka", Cargo, Plain, Programs(with_kafka)).needs(&[Tool::Java, Tool::Maven]),
+        Suite::new("Kafka's own tests", Cargo, Plain, Programs(with_kafkas_tests)).needs(&[Tool::Java, Tool::Maven]),
         Suite::new("benches build", Cargo, Plain, Programs(benches_build)),
         Suite::new(DIGESTS, Cargo, Plain, Programs(native_digests)),
         Suite::new("wasm in Node", Cargo, Plain, Programs(wasm_in_node))
@@ -171,6 +172,13 @@ fn with_kcat(_: &Toolbox, _: Effort) -> Result<Vec<Command>, String> {
 
 fn with_kafka(_: &Toolbox, _: Effort) -> Result<Vec<Command>, String> {
     Ok(vec![all_at_once(real("with_kafka::"))])
+}
+
+/// For long: it says after each class how that went.
+fn with_kafkas_tests(_: &Toolbox, _: Effort) -> Result<Vec<Command>, String> {
+    let mut tests = real("with_kafkas_tests::");
+    tests.arg("--nocapture");
+    Ok(vec![tests])
 }
 
 fn with_python(_: &Toolbox, _: Effort) -> Result<Vec<Command>, String> {

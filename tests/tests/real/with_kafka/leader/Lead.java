@@ -79,7 +79,10 @@ public class Lead implements Time, AlterPartitionManager, AlterPartitionListener
         switch (command) {
             case "second" -> {
                 now += 1_000;
-                if (now % (partition.replicaLagTimeMaxMs() / 2) == 0) partition.maybeShrinkIsr();
+                if (now % (partition.replicaLagTimeMaxMs() / 2) == 0) {
+                    partition.maybeShrinkIsr();
+                    advance();
+                }
             }
             case "brokers" -> {
                 var before = Map.copyOf(brokers);

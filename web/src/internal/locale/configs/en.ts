@@ -24,7 +24,8 @@ export const configsEn = {
   'config.segment.jitter.ms': 'Up to so much is taken off segment.ms for each segment, so that not all roll at once.',
   'config.segment.index.bytes': 'The size of an index at which its segment is sealed.',
   'config.max.message.bytes': 'The largest record batch that is taken, after compression.',
-  'config.max.decompressed.message.bytes': 'The largest record that is taken in a compressed batch, before compression.',
+  'config.max.decompressed.message.bytes':
+    'The largest record that is taken in a compressed batch, before compression.',
   'config.flush.messages':
     '1: acknowledge only what is committed to storage. More: flush after so many records, without waiting.',
   'config.min.insync.replicas': 'How many replicas must hold a record before acks=all is answered.',
