@@ -25,3 +25,8 @@ pub fn raise_limit() {
 pub fn is_needed_for_files(given: &impl AsRawFd) -> bool {
     given.as_raw_fd() as u64 >= limit() / 4 * 3
 }
+
+/// Whether one that was just given is of the first half, which files may keep: a quarter is left for connections.
+pub fn is_to_spare(given: &impl AsRawFd) -> bool {
+    (given.as_raw_fd() as u64) < limit() / 2
+}

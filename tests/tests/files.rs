@@ -17,16 +17,20 @@ fn put(file: &str, len: usize) -> WriteOp {
     WriteOp::Put { file: file.into(), bytes: Bytes::from(vec![8; len]) }
 }
 
-/// Runs the test of that name again in a process where no file may grow beyond 4096 bytes, and writing beyond is an
-/// error instead of a signal. True in that process.
+/// No file may grow beyond 4096 bytes, and writing beyond is an error instead of a signal.
 fn with_little_room(test: &str) -> bool {
-    const MARK: &str = "OTTLA_LITTLE_ROOM";
+    with_limit("trap '' XFSZ; ulimit -f 8", test)
+}
+
+/// Runs the test of that name again in a process of its own, after the shell's commands in `limit`. True in that process.
+fn with_limit(limit: &str, test: &str) -> bool {
+    const MARK: &str = "OTTLA_LIMITED";
     if std::env::var_os(MARK).is_some() {
         return true;
     }
     let program = std::env::current_exe().unwrap();
     let mut shell = Command::new("sh");
-    shell.args(["-c", "trap '' XFSZ; ulimit -f 8; exec \"$@\"", "sh"]).arg(program);
+    shell.args(["-c", &format!("{limit}; exec \"$@\""), "sh"]).arg(program);
     let output = shell.args(["--exact", test]).env(MARK, "1").output().unwrap();
     let said = String::from_utf8_lossy(&output.stdout);
     assert!(output.status.success() && said.contains("1 passed"), "{said}");
@@ -102,18 +106,41 @@ async fn what_cannot_be_undone_is_unknown_and_closes_the_dir_for_writing() {
     storage.commit(vec![put("document", 1)], true).await.unwrap();
 }
 
+fn descriptors() -> usize {
+    std::fs::read_dir("/dev/fd").unwrap().count()
+}
+
 #[tokio::test]
-async fn more_files_than_are_kept_open_are_written_and_synced() {
+async fn more_files_than_can_be_kept_open_are_written_and_synced() {
+    if !with_limit("ulimit -n 256", "more_files_than_can_be_kept_open_are_written_and_synced") {
+        return;
+    }
     let dir = tempfile::tempdir().unwrap();
     let storage = FileStorage::open(dir.path()).unwrap();
-    for round in 0..3_u64 {
-        let ops = (0..300).map(|index| append(&format!("t-{index}/log"), round * 50, 50));
-        storage.commit(ops.collect(), round == 2).await.unwrap();
+    for round in 0..3 {
+        let both =
+            |index| [append(&format!("t-{index}/log"), round * 50, 50), put(&format!("t-{index}/document"), index)];
+        storage.commit((0..300).flat_map(both).collect(), round == 2).await.unwrap();
+        assert!(descriptors() <= 130, "{} files are open", descriptors());
     }
-    let open = std::fs::read_dir("/proc/self/fd").unwrap().count();
-    assert!(open < 200, "{open} files are open");
     for index in 0..300 {
         assert_eq!(storage.load(format!("t-{index}/log").into(), 0, 1_000).await.unwrap().len(), 150);
+        assert_eq!(storage.load(format!("t-{index}/document").into(), 0, 1_000).await.unwrap().len(), index);
+    }
+}
+
+/// To close one costs a sync, which producers to a hundred partitions would pay with each batch.
+#[tokio::test]
+async fn files_stay_open_until_a_sync_is_asked_for() {
+    if !with_limit("ulimit -n 1024", "files_stay_open_until_a_sync_is_asked_for") {
+        return;
+    }
+    let dir = tempfile::tempdir().unwrap();
+    let storage = FileStorage::open(dir.path()).unwrap();
+    let before = descriptors();
+    for (at, sync, open) in [(0, false, 300), (50, false, 300), (100, true, 0)] {
+        storage.commit((0..300).map(|index| append(&format!("t-{index}/log"), at, 50)).collect(), sync).await.unwrap();
+        assert_eq!(descriptors() - before, open);
     }
 }
 

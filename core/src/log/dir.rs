@@ -127,6 +127,8 @@ pub struct LogDir {
     high_watermarks: NotedOffsets,
     compacted: NotedOffsets,
     bytes_since_checkpoint: u64,
+    /// The logs that those went to.
+    logs_since_checkpoint: SortedSet<TopicPartition>,
 }
 
 impl LogDir {
@@ -163,6 +165,7 @@ impl LogDir {
             compacted: NotedOffsets::default(),
             // The first checkpoint comes soon: an unclean start need not be followed by another long one.
             bytes_since_checkpoint: options.checkpoint_bytes,
+            logs_since_checkpoint: SortedSet::new(),
         }
     }
 
@@ -275,7 +278,10 @@ impl LogDir {
         let marks = work.marks();
         for mark in &marks {
             match mark {
-                Mark::LogEnd(id, end) => _ = self.committed.insert(*id, *end),
+                Mark::LogEnd(id, end) => {
+                    self.committed.insert(*id, *end);
+                    self.logs_since_checkpoint.insert(*id);
+                }
                 Mark::LogStart(id, start) => _ = self.durable_log_starts.insert(*id, *start),
                 _ => {}
             }

@@ -8,16 +8,11 @@ mod ours;
 mod records;
 mod transactions;
 
-use super::table::{Table, WIDTH};
+use super::{leave_out, table::Table};
 
 pub fn measure(table: &mut Table) {
     let brokers = brokers::all();
     records::measure(table, &brokers);
     transactions::measure(table, &brokers);
     groups::measure(table, &brokers);
-}
-
-/// A row that cannot be had, and why.
-fn leave_out(name: &str, why: &str) {
-    println!("{name:<WIDTH$}  left out: {why}");
 }

@@ -1,5 +1,5 @@
 //! What a broker costs: megabytes a second, CPU-seconds a gigabyte, the time to start, the time from end to end, and what
-//! partitions cost that nobody uses; what compaction costs. And what clients of our own cost, transactions and groups among it,
+//! partitions cost, in use or not; what compaction costs. And what clients of our own cost, transactions and groups among it,
 //! beside librdkafka's and with Apache Kafka: `cargo bench -p ottla-tests --bench broker -- kcat transactions group`.
 //!
 //! `cargo bench -p ottla-tests [-- WORD…]`: with words, only the rows whose name has one of them. The client sends
@@ -11,6 +11,7 @@ mod compaction;
 mod end_to_end;
 mod idle;
 mod serving;
+mod spread;
 mod start;
 mod table;
 mod throughput;
@@ -71,12 +72,21 @@ impl StorageKind {
         match self {
             Self::Memory => (StorageOption::Memory(MemoryStorage::default()), None),
             Self::Files => {
-                // Beside the build, which is a disk; the directory for temporary files may be memory.
-                let dir = tempfile::tempdir_in(env!("CARGO_TARGET_TMPDIR")).expect("a directory to write in");
+                let dir = dir_on_disk();
                 (StorageOption::Files(dir.path().to_owned()), Some(dir))
             }
         }
     }
+}
+
+/// Beside the build, which is a disk; the directory for temporary files may be memory.
+fn dir_on_disk() -> TempDir {
+    tempfile::tempdir_in(env!("CARGO_TARGET_TMPDIR")).expect("a directory to write in")
+}
+
+/// A row that cannot be had, and why.
+fn leave_out(name: &str, why: &str) {
+    println!("{name:<0$}  left out: {why}", table::WIDTH);
 }
 
 /// Runs this program again with an allocator that keeps what was freed, so that rounds after the first find memory
@@ -106,6 +116,7 @@ fn main() {
     }
     throughput::measure(&mut table, Server::Replicated, StorageKind::Memory);
     end_to_end::measure(&mut table, Server::Replicated, StorageKind::Memory);
+    spread::measure(&mut table);
     idle::measure(&mut table);
     compaction::measure(&mut table);
     for storage in [StorageKind::Memory, StorageKind::Files] {

@@ -6,6 +6,7 @@
 
 mod handles;
 mod reader;
+mod syncs;
 mod writer;
 
 use std::{
@@ -28,13 +29,15 @@ use rustix::{
     io::Errno,
 };
 
-use self::{reader::Reader, writer::Writer};
+use self::{reader::Reader, syncs::Syncs, writer::Writer};
 use crate::cpu::CpuClock;
 
 /// Held for as long as a host has the directory open. Its content means nothing.
 const LOCK: &str = ".lock";
 /// With a number: where a document is written before it gets its name.
 const PUT: &str = ".put";
+/// A sync of what earlier commits wrote has failed. Even if that was for want of room, it cannot be taken back.
+const LOST: Errno = Errno::IO;
 
 /// One directory, open to this host alone.
 #[derive(Debug)]
@@ -105,9 +108,9 @@ impl FileStorage {
                 fs::remove_file(found.path()).map_err(words)?;
             }
         }
-        let mut writer = Writer::new(open_root()?);
-        let reader = Reader::new(open_root()?);
         let cpu_clock = CpuClock::default();
+        let mut writer = Writer::new(open_root()?, Syncs { cpu_clock: cpu_clock.clone() });
+        let reader = Reader::new(open_root()?);
         Ok(Self {
             writer: Worker::start("ottla-writer", &cpu_clock, move |WriteJob { ops, sync, done }| {
                 answer(done, writer.commit(ops, sync));
@@ -123,7 +126,7 @@ impl FileStorage {
         })
     }
 
-    /// What both threads have used.
+    /// What its threads have used.
     pub fn cpu_clock(&self) -> &CpuClock {
         &self.cpu_clock
     }

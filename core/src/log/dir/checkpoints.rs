@@ -8,6 +8,9 @@ use crate::{
     sorted::SortedMap,
 };
 
+/// `checkpoint_bytes` are for so many logs.
+const LOGS_A_CHECKPOINT: u64 = 8;
+
 impl LogDir {
     /// The log begins at `start` from here on. Files below it may be retired in the same turn: they are removed only
     /// once this is durable.
@@ -39,14 +42,17 @@ impl LogDir {
         self.points_durable.get(&id).copied().unwrap_or(0)
     }
 
-    /// Whether so much was written that recovery points are worth writing before it is time.
+    /// Whether so much was written that recovery points are worth writing before it is time. Each log that was written to costs a
+    /// snapshot and its syncs, so it takes more bytes where they went to many.
     pub(crate) fn is_checkpoint_due(&self) -> bool {
-        self.bytes_since_checkpoint >= self.options.checkpoint_bytes
+        let times = (self.logs_since_checkpoint.len() as u64).div_ceil(LOGS_A_CHECKPOINT).max(1);
+        self.bytes_since_checkpoint >= self.options.checkpoint_bytes.saturating_mul(times)
     }
 
     /// Makes what is queued durable, then writes the recovery points.
     pub(crate) fn checkpoint(&mut self) {
         self.bytes_since_checkpoint = 0;
+        self.logs_since_checkpoint.clear();
         if self.back().ops.is_empty() {
             // A commit of nothing is no work that storage knows.
             self.is_recovery_points_dirty = true;

@@ -15,7 +15,8 @@ pub struct DirOptions {
     pub checkpoint: Duration,
     /// `replica.high.watermark.checkpoint.interval.ms`.
     pub high_watermarks: Duration,
-    /// Recovery points are also written after this many bytes, which bounds what an unclean start reads again.
+    /// Recovery points are also written after this many bytes for every eight logs that they go to, which bounds what an unclean start
+    /// reads again.
     pub checkpoint_bytes: u64,
     /// Size of the document that is given up when storage is full.
     pub kept_room: u32,

@@ -138,6 +138,23 @@ fn a_checkpoint_does_not_let_a_cut_go_before_its_recovery_point() {
 }
 
 #[test]
+fn a_checkpoint_waits_for_more_bytes_where_they_go_to_many_logs() {
+    let (mut dir, mut world) = new_dir(Disk::default());
+    dir.options.checkpoint_bytes = 20_000;
+    let kilobytes_until_due = |logs: i32| {
+        dir.checkpoint();
+        settle(&mut dir, &mut world);
+        (1..100).find(|written| {
+            let id = TopicPartition { topic: TopicId([1; 16]), partition: written % logs };
+            dir.enqueue([put("document", 1_000)], Some(Mark::LogEnd(id, 1)), false);
+            settle(&mut dir, &mut world);
+            dir.is_checkpoint_due()
+        })
+    };
+    assert_eq!([8, 9, 24, 1].map(kilobytes_until_due), [20, 40, 60, 20].map(Some));
+}
+
+#[test]
 fn what_is_under_way_of_a_removed_log_says_nothing_of_the_next_one() {
     let id = TopicPartition { topic: TopicId([1; 16]), partition: 0 };
     let other = TopicPartition { partition: 1, ..id };

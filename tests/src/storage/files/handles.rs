@@ -1,4 +1,5 @@
-//! Open files of the writer, the most recently used of them.
+//! The files that were written since the last sync. Each stays open until it is synced: who opened it again could miss that writing
+//! it back had failed.
 
 use std::collections::BTreeMap;
 
@@ -9,10 +10,10 @@ use rustix::{
     io::Errno,
 };
 
+use super::{LOST, syncs::Syncs};
 use crate::descriptors;
 
-/// Files kept open at once; and of the descriptors of a process, which several brokers share, one in so many at most.
-const HANDLES_MAX: u64 = 64;
+/// Of the descriptors of a process, which several brokers share, each may have one in so many, however few are left.
 const SHARE: u64 = 32;
 
 #[derive(Debug)]
@@ -20,36 +21,35 @@ pub(super) struct Handle {
     pub(super) fd: OwnedFd,
     /// The file's end, which only the writer moves.
     pub(super) len: u64,
-    /// Written since the last sync.
-    pub(super) is_dirty: bool,
-    used: u64,
 }
 
-#[derive(Debug, Default)]
+#[derive(Debug)]
 pub(super) struct Handles {
     open: BTreeMap<FileName, Handle>,
-    clock: u64,
+    /// The last one that was opened used up what can be spared.
+    is_full: bool,
+    syncs: Syncs,
 }
 
 impl Handles {
-    /// The open file of that name; `Errno::NOENT` if there is none and `flags` do not ask for one.
-    ///
-    /// A file that was written stays open until it is synced: who opened it again could miss that writing it back had
-    /// failed. So one that must make room is synced first.
+    pub(super) fn new(syncs: Syncs) -> Self {
+        Self { open: BTreeMap::new(), is_full: false, syncs }
+    }
+
+    /// The open file of that name; `Errno::NOENT` if there is none and `flags` do not ask for one. Where descriptors are scarce all
+    /// others are synced first.
     pub(super) fn get(&mut self, root: &OwnedFd, file: &FileName, flags: OFlags) -> Result<&mut Handle, Errno> {
-        self.clock += 1;
         if !self.open.contains_key(file) {
-            if self.open.len() as u64 >= HANDLES_MAX.min(descriptors::limit() / SHARE) {
-                self.close_oldest()?;
+            if self.is_full {
+                self.sync_all().map_err(|_| LOST)?;
             }
             let flags = flags | OFlags::WRONLY | OFlags::CLOEXEC | OFlags::NOFOLLOW;
             let fd = rustix::fs::openat(root.as_fd(), file.as_ref(), flags, Mode::from_raw_mode(0o644))?;
             let len = rustix::fs::fstat(&fd)?.st_size as u64;
-            self.open.insert(file.clone(), Handle { fd, len, is_dirty: false, used: 0 });
+            self.is_full = !descriptors::is_to_spare(&fd) && self.open.len() as u64 + 1 >= descriptors::limit() / SHARE;
+            self.open.insert(file.clone(), Handle { fd, len });
         }
-        let handle = self.open.get_mut(file).ok_or(Errno::NOENT)?;
-        handle.used = self.clock;
-        Ok(handle)
+        self.open.get_mut(file).ok_or(Errno::NOENT)
     }
 
     pub(super) fn close(&mut self, file: &FileName) {
@@ -63,34 +63,18 @@ impl Handles {
         }
     }
 
-    pub(super) fn sync(&mut self, file: &FileName) -> Result<(), Errno> {
-        self.open.get_mut(file).map_or(Ok(()), Handle::sync)
+    /// Those of them that are not durable yet.
+    pub(super) fn sync(&mut self, files: impl IntoIterator<Item = FileName>) -> Result<(), Errno> {
+        let written = Vec::from_iter(files.into_iter().filter_map(|file| self.open.remove(&file)));
+        self.syncs.all(&written, |handle| rustix::fs::fdatasync(&handle.fd))
     }
 
     pub(super) fn sync_all(&mut self) -> Result<(), Errno> {
-        self.open.values_mut().try_for_each(Handle::sync)
+        self.is_full = false;
+        self.sync(Vec::from_iter(self.open.keys().cloned()))
     }
 
     pub(super) fn close_all(&mut self) {
         self.open.clear();
-    }
-
-    fn close_oldest(&mut self) -> Result<(), Errno> {
-        let oldest = self.open.iter().min_by_key(|(_, handle)| (handle.is_dirty, handle.used));
-        if let Some(file) = oldest.map(|(file, _)| file.clone()) {
-            self.sync(&file)?;
-            self.open.remove(&file);
-        }
-        Ok(())
-    }
-}
-
-impl Handle {
-    fn sync(&mut self) -> Result<(), Errno> {
-        if self.is_dirty {
-            rustix::fs::fdatasync(&self.fd)?;
-            self.is_dirty = false;
-        }
-        Ok(())
     }
 }

@@ -13,12 +13,12 @@ use bytes::Bytes;
 use ottla_core::effect::{FileName, Frame, Outcome, StorageError, StorageErrorKind, WriteOp};
 use ottla_core::host::check_name;
 use rustix::{
-    fd::{AsFd, OwnedFd},
+    fd::OwnedFd,
     fs::{AtFlags, Dir, FileType, Mode, OFlags},
     io::Errno,
 };
 
-use super::{PUT, handles::Handles, is_anothers, refused};
+use super::{LOST, PUT, handles::Handles, is_anothers, refused, syncs::Syncs};
 
 /// Slices handed to one vectored write. The kernel takes 1024.
 const SLICES_MAX: usize = 256;
@@ -29,6 +29,7 @@ const BLOCK_BYTES: u64 = 4096;
 pub(super) struct Writer {
     root: OwnedFd,
     handles: Handles,
+    syncs: Syncs,
     /// Directories whose entries changed since the last sync, the root as "".
     dirty_dirs: BTreeSet<String>,
     /// How many files that were here before us are on the disk for certain. `None` until the first commit.
@@ -64,8 +65,9 @@ enum Order {
 }
 
 impl Writer {
-    pub(super) fn new(root: OwnedFd) -> Self {
-        Self { root, handles: Handles::default(), dirty_dirs: BTreeSet::new(), adopted: None, broken: None }
+    pub(super) fn new(root: OwnedFd, syncs: Syncs) -> Self {
+        let handles = Handles::new(syncs.clone());
+        Self { root, handles, syncs, dirty_dirs: BTreeSet::new(), adopted: None, broken: None }
     }
 
     pub(super) fn commit(&mut self, ops: Vec<WriteOp>, sync: bool) -> Result<(), StorageError> {
@@ -91,9 +93,32 @@ impl Writer {
 
     /// Whoever reads what is here takes it for durable, but of what a killed host wrote the kernel may hold some in memory
     /// only. It has to be on the disk before anything that builds on it can be.
-    fn adopt(&self) -> Result<u32, Errno> {
-        let flags = OFlags::RDONLY | OFlags::DIRECTORY | OFlags::CLOEXEC;
-        rustix::fs::openat(&self.root, ".", flags, Mode::empty()).and_then(|root| sync_below(root, true))
+    fn adopt(&mut self) -> Result<u32, Errno> {
+        let mut files = Vec::new();
+        self.find_below(String::new(), &mut files)?;
+        let flags = OFlags::RDONLY | OFlags::NOFOLLOW | OFlags::CLOEXEC;
+        let sync = |file: &String| rustix::fs::fdatasync(rustix::fs::openat(&self.root, file, flags, Mode::empty())?);
+        self.syncs.all(&files, sync)?;
+        self.sync()?;
+        Ok(files.len() as u32)
+    }
+
+    /// Adds every file in `dir` and below to `files`, and takes the directories that name them for changed.
+    fn find_below(&mut self, dir: String, files: &mut Vec<String>) -> Result<(), Errno> {
+        for found in Dir::new(self.open_dir(&dir)?)? {
+            let found = found?;
+            let Ok(name) = found.file_name().to_str() else { continue };
+            let path = if dir.is_empty() { name.to_owned() } else { format!("{dir}/{name}") };
+            match found.file_type() {
+                _ if dir.is_empty() && is_anothers(name) => {}
+                FileType::Directory if name != "." && name != ".." => self.find_below(path, files)?,
+                FileType::RegularFile => files.push(path),
+                // Nothing else is ours.
+                _ => {}
+            }
+        }
+        self.dirty_dirs.insert(dir);
+        Ok(())
     }
 
     /// Whether what the ops remove or replace takes as much room as they write.
@@ -160,6 +185,9 @@ impl Writer {
     /// Does all that waits.
     fn finish(&mut self, Work { undo, waiting, names }: &mut Work<'_>) -> Result<(), StorageError> {
         names.clear();
+        // A document is all or nothing only if its bytes are on the disk before its name is.
+        let documents = waiting.iter().filter(|(_, op)| matches!(op, WriteOp::Put { .. }));
+        self.handles.sync(documents.map(|(index, _)| staged(*index))).map_err(|errno| refused("sync", errno))?;
         waiting.drain(..).try_for_each(|(index, op)| {
             let (file, done) = match op {
                 WriteOp::Append { file, .. } => (file, Ok(())),
@@ -192,7 +220,6 @@ impl Writer {
             Err(errno) => return Err(fail(errno)),
         }
         let handle = self.handles.get(&self.root, file, OFlags::empty()).map_err(fail)?;
-        handle.is_dirty = true;
         write_all(&handle.fd, bytes.parts(), at).map_err(fail)?;
         handle.len = at + bytes.len();
         Ok(())
@@ -205,7 +232,6 @@ impl Writer {
         };
         if handle.len > len {
             undo.push(Undo::Impossible);
-            handle.is_dirty = true;
             rustix::fs::ftruncate(&handle.fd, len)?;
             handle.len = len;
         }
@@ -219,7 +245,7 @@ impl Writer {
         }
         // What is replaced must not be lost to a file whose own bytes are not on the disk yet.
         if self.stat(to).is_ok() {
-            self.handles.sync(from)?;
+            self.handles.sync([from.clone()]).map_err(|_| LOST)?;
         }
         self.make_dirs(to)?;
         rustix::fs::renameat(&self.root, from.as_ref(), &self.root, to.as_ref())?;
@@ -239,21 +265,22 @@ impl Writer {
         self.entry_left(file)
     }
 
-    fn stage(&self, index: usize, bytes: &Bytes) -> Result<(), Errno> {
-        let flags = OFlags::WRONLY | OFlags::CREATE | OFlags::TRUNC | OFlags::CLOEXEC;
-        let fd = rustix::fs::openat(self.root.as_fd(), staged(index), flags, Mode::from_raw_mode(0o644))?;
-        write_all(&fd, std::slice::from_ref(bytes), 0).and_then(|()| rustix::fs::fdatasync(&fd))
+    fn stage(&mut self, index: usize, bytes: &Bytes) -> Result<(), Errno> {
+        let handle = self.handles.get(&self.root, &staged(index), OFlags::CREATE | OFlags::TRUNC)?;
+        write_all(&handle.fd, std::slice::from_ref(bytes), 0)
     }
 
     /// What cannot be removed now is at the next start.
-    fn unstage(&self, index: usize) {
-        let _ = rustix::fs::unlinkat(&self.root, staged(index), AtFlags::empty());
+    fn unstage(&mut self, index: usize) {
+        let file = staged(index);
+        self.handles.close(&file);
+        let _ = rustix::fs::unlinkat(&self.root, &*file, AtFlags::empty());
     }
 
     fn put(&mut self, index: usize, file: &FileName, undo: &mut Vec<Undo>) -> Result<(), Errno> {
         // Its directory may have gone since, with the last file in it.
         self.make_dirs(file)?;
-        rustix::fs::renameat(&self.root, staged(index), &self.root, file.as_ref())?;
+        rustix::fs::renameat(&self.root, &*staged(index), &self.root, file.as_ref())?;
         undo.push(Undo::Impossible);
         self.handles.close(file);
         self.dirty_dirs.insert(parent(file).to_owned());
@@ -301,13 +328,13 @@ impl Writer {
 
     fn sync(&mut self) -> Result<(), Errno> {
         self.handles.sync_all()?;
-        while let Some(dir) = self.dirty_dirs.pop_first() {
-            let path = if dir.is_empty() { "." } else { dir.as_str() };
-            let flags = OFlags::RDONLY | OFlags::DIRECTORY | OFlags::CLOEXEC;
-            let fd = rustix::fs::openat(self.root.as_fd(), path, flags, Mode::empty())?;
-            rustix::fs::fsync(fd)?;
-        }
-        Ok(())
+        let dirs = Vec::from_iter(std::mem::take(&mut self.dirty_dirs));
+        self.syncs.all(&dirs, |dir| rustix::fs::fsync(self.open_dir(dir)?))
+    }
+
+    fn open_dir(&self, dir: &str) -> Result<OwnedFd, Errno> {
+        let flags = OFlags::RDONLY | OFlags::DIRECTORY | OFlags::CLOEXEC;
+        rustix::fs::openat(&self.root, if dir.is_empty() { "." } else { dir }, flags, Mode::empty())
     }
 
     /// An op failed with `why`. If all before it can be taken back, nothing was done; else nobody knows.
@@ -328,7 +355,6 @@ impl Writer {
         match step {
             Undo::Cut(file, len) => {
                 let handle = self.handles.get(&self.root, &file, OFlags::empty())?;
-                handle.is_dirty = true;
                 rustix::fs::ftruncate(&handle.fd, len)?;
                 handle.len = len;
                 Ok(())
@@ -347,30 +373,6 @@ impl Writer {
     }
 }
 
-/// Syncs every file in `dir` and below, then the directories that name them. Gives how many files there were.
-fn sync_below(dir: OwnedFd, is_root: bool) -> Result<u32, Errno> {
-    let mut files = 0;
-    for found in Dir::read_from(&dir)? {
-        let found = found?;
-        let (name, kind) = (found.file_name(), found.file_type());
-        let open = |flags| rustix::fs::openat(&dir, name, OFlags::RDONLY | OFlags::CLOEXEC | flags, Mode::empty());
-        match kind {
-            _ if is_root && name.to_str().is_ok_and(is_anothers) => {}
-            FileType::Directory if name != c"." && name != c".." => {
-                files += sync_below(open(OFlags::DIRECTORY)?, false)?
-            }
-            FileType::RegularFile => {
-                rustix::fs::fdatasync(open(OFlags::NOFOLLOW)?)?;
-                files += 1;
-            }
-            // Nothing else is ours.
-            _ => {}
-        }
-    }
-    rustix::fs::fsync(&dir)?;
-    Ok(files)
-}
-
 fn check_names(op: &WriteOp) -> Result<(), StorageError> {
     match op {
         WriteOp::Append { file, .. }
@@ -381,8 +383,8 @@ fn check_names(op: &WriteOp) -> Result<(), StorageError> {
     }
 }
 
-fn staged(index: usize) -> String {
-    format!("{PUT}{index}")
+fn staged(index: usize) -> FileName {
+    format!("{PUT}{index}").into()
 }
 
 fn parent(file: &str) -> &str {
@@ -424,7 +426,8 @@ mod tests {
         }
         std::os::unix::fs::symlink("nowhere", dir.path().join("one/link")).unwrap();
         let flags = OFlags::RDONLY | OFlags::DIRECTORY;
-        let mut writer = Writer::new(rustix::fs::open(dir.path(), flags, Mode::empty()).unwrap());
+        let root = rustix::fs::open(dir.path(), flags, Mode::empty()).unwrap();
+        let mut writer = Writer::new(root, Syncs { cpu_clock: Default::default() });
         assert_eq!(writer.adopted, None);
         let put = |file: &str| vec![WriteOp::Put { file: file.into(), bytes: Bytes::from_static(b"y") }];
         writer.commit(put("d"), false).unwrap();
