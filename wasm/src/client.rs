@@ -71,6 +71,8 @@ impl PageClient {
             producer: ProducerConfig {
                 delivery_timeout: DELIVERY_TIMEOUT,
                 block_max: DELIVERY_TIMEOUT,
+                // A call is a batch already, and Kafka's 5 ms are more than it takes to store one.
+                linger: Duration::ZERO,
                 ..ProducerConfig::default()
             },
             api_timeout: API_TIMEOUT,

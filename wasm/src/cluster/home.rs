@@ -3,7 +3,7 @@
 use std::{rc::Rc, time::Duration};
 
 use ottla_core::{
-    broker::registration::RegistrationOptions,
+    broker::{NetworkLimits, registration::RegistrationOptions},
     effect::{Address, StorageError},
     host::Storage,
     ids::{BrokerId, TopicId},
@@ -149,7 +149,8 @@ pub fn host(id: BrokerId) -> String {
 fn node_options(options: &StartOptions, id: BrokerId, of: (u16, &str)) -> Result<NodeOptions, Refusal> {
     let (brokers, cluster_id) = of;
     let (config, seed) = (options.broker_config(brokers)?, random::seed());
-    let alone = NodeOptions { id, config, seed, ..NodeOptions::new(client_address(id)) };
+    let network = NetworkLimits { requests_in_hand_max: REQUESTS_IN_HAND_MAX, ..NetworkLimits::default() };
+    let alone = NodeOptions { id, config, seed, network, ..NodeOptions::new(client_address(id)) };
     if brokers == 1 {
         return Ok(alone);
     }
@@ -165,6 +166,8 @@ fn node_options(options: &StartOptions, id: BrokerId, of: (u16, &str)) -> Result
     Ok(NodeOptions { cluster_id: Some(cluster_id.to_owned()), cluster: Some(cluster), ..alone })
 }
 
+/// As many as an idempotent producer sends ahead. With Kafka's 1 each would wait for a transaction of its own.
+const REQUESTS_IN_HAND_MAX: u32 = 5;
 /// Messages within a page take microseconds, and whoever opens it waits for a leader: shorter than Kafka's.
 const QUORUM: QuorumOptions = QuorumOptions {
     election_timeout: Duration::from_millis(100),

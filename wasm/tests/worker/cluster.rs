@@ -62,6 +62,27 @@ async fn the_broker_tells_what_it_did() {
     assert_eq!(number(&get(partition, "segments")), 1.0);
 }
 
+#[wasm_bindgen_test]
+async fn a_batch_is_appended_while_the_one_before_it_is_being_stored() {
+    let cluster = start(&StartOptions { brokers: Some(1), ..fresh("in-hand").await }).await;
+    create_topic(&cluster, "t", 1).await;
+    produce(&cluster, "t", 0, &["one"]).await;
+    cluster.trouble(1, json(r#"{"diskDelayMs":1000}"#)).await.expect("a slow disk");
+    let committed_at = async |end| loop {
+        let partition = &each(&get(&each(&cluster.topics().await.expect("topics"))[0], "partitions"))[0];
+        if bigint(&get(partition, "logEnd")) == end {
+            break bigint(&get(partition, "committedEnd"));
+        }
+        gloo_timers::future::TimeoutFuture::new(1).await;
+    };
+    let third = async {
+        committed_at(2).await;
+        join(produce(&cluster, "t", 0, &["three"]), committed_at(3)).await
+    };
+    assert_eq!(join(produce(&cluster, "t", 0, &["two"]), third).await, (1, (2, 1)));
+    cluster.kill();
+}
+
 /// W05.
 #[wasm_bindgen_test]
 async fn a_cluster_that_is_open_is_not_opened_again() {
