@@ -128,7 +128,7 @@ impl IdbStorage {
 
     async fn open_as_it_is(name: &str, durability: Durability, may_create: bool) -> Result<Self, StorageError> {
         let database = Database::open(name, may_create).await?;
-        let directory = Directory::read(&database).await?;
+        let directory = Directory::read(&database.read()?).await?;
         let (ended, last) = oneshot::channel();
         drop(ended);
         let last = RefCell::new(last.shared());

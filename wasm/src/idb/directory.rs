@@ -8,9 +8,15 @@ use ottla_core::{
     sorted::SortedMap,
 };
 use wasm_bindgen::{JsCast, JsValue};
-use web_sys::{IdbCursorDirection, IdbCursorWithValue};
+use web_sys::{IdbCursorDirection, IdbCursorWithValue, IdbTransaction};
 
-use super::{CHUNKS, NAMES, event, filling::UNFINISHED, load::whole_file, open::Database, storage_error};
+use super::{
+    CHUNKS, NAMES,
+    event::{self, Ahead},
+    filling::UNFINISHED,
+    load::range_of,
+    storage_error,
+};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct File {
@@ -48,31 +54,32 @@ pub(super) enum Step<'a> {
 pub(super) type Undo = Vec<(FileName, Option<File>)>;
 
 impl Directory {
-    pub(super) async fn read(database: &Database) -> Result<Self, StorageError> {
+    /// As `transaction` sees it, which can be used on afterwards.
+    pub(super) async fn read(transaction: &IdbTransaction) -> Result<Self, StorageError> {
         let failed = |why: JsValue| storage_error(Outcome::Definite, &why);
-        let transaction = database.read()?;
         let names = transaction.object_store(NAMES).map_err(failed)?;
         let chunks = transaction.object_store(CHUNKS).map_err(failed)?;
         let (keys, numbers) = (names.get_all_keys().map_err(failed)?, names.get_all().map_err(failed)?);
         let keys: js_sys::Array = event::result(&keys).await?.unchecked_into();
         let numbers: js_sys::Array = event::result(&numbers).await?.unchecked_into();
-        let mut directory = Self::default();
-        for (name, number) in keys.iter().zip(numbers.iter()) {
-            if name == *UNFINISHED {
-                directory.is_unfinished = true;
-                continue;
-            }
+        let mut directory = Self { is_unfinished: keys.includes(&UNFINISHED.into(), 0), ..Self::default() };
+        let files = keys.iter().zip(numbers.iter()).filter(|(name, _)| *name != *UNFINISHED);
+        let mut last_chunks = Ahead::new(files.map(|(name, number)| {
             let number = number.as_f64().unwrap_or_default() as u32;
-            let range = whole_file(number).map_err(failed)?;
-            let last = chunks.open_cursor_with_range_and_direction(&range, IdbCursorDirection::Prev).map_err(failed)?;
-            let len = match event::result(&last).await?.dyn_into::<IdbCursorWithValue>() {
-                Ok(cursor) => end_of_chunk(&cursor).map_err(failed)?,
-                Err(_) => 0,
-            };
+            let range = range_of(number, 0, None)?;
+            Ok(((name, number), chunks.open_cursor_with_range_and_direction(&range, IdbCursorDirection::Prev)?))
+        }));
+        while let Some(((name, number), last)) = last_chunks.next().await? {
+            let len = last.dyn_ref().map_or(Ok(0), end_of_chunk).map_err(failed)?;
             directory.next_number = directory.next_number.max(number + 1);
             directory.files.insert(name.as_string().unwrap_or_default().into(), File { number, len });
         }
         Ok(directory)
+    }
+
+    /// In the order of their names.
+    pub(super) fn files(&self) -> impl Iterator<Item = (&FileName, &File)> {
+        self.files.iter()
     }
 
     pub(super) fn is_unfinished(&self) -> bool {
@@ -195,7 +202,7 @@ impl Directory {
     }
 }
 
-pub(super) fn end_of_chunk(cursor: &IdbCursorWithValue) -> Result<u64, JsValue> {
+fn end_of_chunk(cursor: &IdbCursorWithValue) -> Result<u64, JsValue> {
     let at = cursor.key()?.unchecked_into::<js_sys::Array>().get(1).as_f64().unwrap_or_default() as u64;
     Ok(at + u64::from(cursor.value()?.unchecked_into::<js_sys::Uint8Array>().length()))
 }

@@ -3,12 +3,17 @@
 //! A transaction stays alive only through its own requests: whoever awaits one of them inside a transaction goes on in
 //! a microtask of its event, where the next request may be made.
 
+use std::collections::VecDeque;
+
 use futures::channel::oneshot;
 use ottla_core::effect::{Outcome, StorageError, StorageErrorKind};
 use wasm_bindgen::{JsCast, JsValue, prelude::Closure};
 use web_sys::{Event, EventTarget, IdbRequest, IdbTransaction};
 
 use super::storage_error;
+
+/// Requests that are made before the first of them is answered.
+const AHEAD: usize = 32;
 
 /// The first of some events of one target. Stops listening when it is dropped.
 pub(super) struct First {
@@ -61,6 +66,28 @@ pub(super) async fn result(request: &IdbRequest) -> Result<JsValue, StorageError
             let why = request.error().ok().flatten().map_or(JsValue::NULL, JsValue::from);
             Err(storage_error(Outcome::Definite, &why))
         }
+    }
+}
+
+/// Many requests of one transaction, each with what it is for. The way to the database and back takes longer than most answers, so
+/// some are always under way. The platform answers in order, and each in a task of its own: none is missed.
+pub(super) struct Ahead<T, Requests> {
+    requests: Requests,
+    made: VecDeque<(T, IdbRequest)>,
+}
+
+impl<T, Requests: Iterator<Item = Result<(T, IdbRequest), JsValue>>> Ahead<T, Requests> {
+    pub(super) fn new(requests: Requests) -> Self {
+        Self { requests, made: VecDeque::new() }
+    }
+
+    /// Nothing else may be waited for between two calls.
+    pub(super) async fn next(&mut self) -> Result<Option<(T, JsValue)>, StorageError> {
+        for request in self.requests.by_ref().take(AHEAD - self.made.len()) {
+            self.made.push_back(request.map_err(|why| storage_error(Outcome::Definite, &why))?);
+        }
+        let Some((purpose, request)) = self.made.pop_front() else { return Ok(None) };
+        Ok(Some((purpose, result(&request).await?)))
     }
 }
 

@@ -4,7 +4,7 @@ use bytes::Bytes;
 use js_sys::{Array, Uint8Array};
 use ottla_core::effect::{Outcome, StorageError, StorageErrorKind};
 use wasm_bindgen::{JsCast, JsValue};
-use web_sys::{IdbCursor, IdbCursorDirection, IdbKeyRange};
+use web_sys::{IdbCursor, IdbCursorDirection, IdbKeyRange, IdbObjectStore};
 
 use super::{CHUNKS, Inner, event, storage_error};
 
@@ -21,13 +21,7 @@ impl Inner {
         }
         let failed = |why: JsValue| storage_error(Outcome::Definite, &why);
         let chunks = self.database().read()?.object_store(CHUNKS).map_err(failed)?;
-        let up_to = range_of(file.number, 0, Some(at + 1)).map_err(failed)?;
-        let first =
-            chunks.open_key_cursor_with_range_and_direction(&up_to, IdbCursorDirection::Prev).map_err(failed)?;
-        let first = event::result(&first).await?.dyn_into::<IdbCursor>().ok();
-        let Some(start) = first.and_then(|cursor| place_of(&cursor.key().ok()?)) else {
-            return Err(lost(name, at));
-        };
+        let start = chunk_with(&chunks, file.number, at).await?.ok_or_else(|| lost(name, at))?;
         let range = range_of(file.number, start, Some(end)).map_err(failed)?;
         let request = chunks.get_all_with_key(&range).map_err(failed)?;
         let loaded: Array = event::result(&request).await?.unchecked_into();
@@ -48,6 +42,18 @@ impl Inner {
     }
 }
 
+/// Where the chunk begins that has the byte `at` of a file.
+async fn chunk_with(chunks: &IdbObjectStore, number: u32, at: u64) -> Result<Option<u64>, StorageError> {
+    // So are most loads of a start.
+    if at == 0 {
+        return Ok(Some(0));
+    }
+    let last = |up_to: IdbKeyRange| chunks.open_key_cursor_with_range_and_direction(&up_to, IdbCursorDirection::Prev);
+    let request = range_of(number, 0, Some(at + 1)).and_then(last);
+    let found = event::result(&request.map_err(|why| storage_error(Outcome::Definite, &why))?).await?;
+    Ok(found.dyn_ref::<IdbCursor>().and_then(|cursor| place_of(&cursor.key().ok()?)))
+}
+
 /// A chunk that the directory knows of is not there: the database was changed by someone else.
 pub(super) fn lost(name: &str, at: u64) -> StorageError {
     let detail = format!("{name}: bytes from {at} on are missing from the database");
@@ -58,7 +64,7 @@ pub(super) fn chunk_key(number: u32, at: u64) -> JsValue {
     Array::of2(&number.into(), &(at as f64).into()).into()
 }
 
-pub(super) fn place_of(key: &JsValue) -> Option<u64> {
+fn place_of(key: &JsValue) -> Option<u64> {
     Some(key.dyn_ref::<Array>()?.get(1).as_f64()? as u64)
 }
 
@@ -71,8 +77,4 @@ pub(super) fn range_of(number: u32, from: u64, below: Option<u64>) -> Result<Idb
         false,
         true,
     )
-}
-
-pub(super) fn whole_file(number: u32) -> Result<IdbKeyRange, JsValue> {
-    range_of(number, 0, None)
 }

@@ -43,7 +43,7 @@ impl Inner {
         sleep(REST).await;
         before.check_open()?;
         let database = Database::open(&self.name, false).await?;
-        if Directory::read(&database).await?.list("") != self.directory.borrow().list("") {
+        if Directory::read(&database.read()?).await?.list("") != self.directory.borrow().list("") {
             return Err(gone("the database was changed while it was closed"));
         }
         before.check_open()?;

@@ -3,19 +3,17 @@
 use js_sys::{Array, Uint8Array};
 use ottla_core::effect::{Outcome, StorageError, StorageErrorKind};
 use wasm_bindgen::{JsCast, JsValue};
-use web_sys::{IdbCursorDirection, IdbCursorWithValue, IdbObjectStore};
 
 use super::{
-    CHUNKS, IdbStorage, NAMES,
-    directory::end_of_chunk,
-    event,
-    filling::UNFINISHED,
-    load::{lost, place_of, range_of, whole_file},
+    CHUNKS, IdbStorage,
+    directory::Directory,
+    event::Ahead,
+    load::{lost, range_of},
     storage_error,
 };
 
-/// Chunks that are read at once: 7.5 MiB.
-const CHUNKS_AT_ONCE: u32 = 128;
+/// One request reads the chunks that begin within so many bytes of a file.
+const STEP_BYTES: u64 = 256 * 1024;
 
 /// A part of a snapshot: a file, then its bytes in order.
 #[derive(Clone, Debug)]
@@ -39,62 +37,33 @@ impl IdbStorage {
         let last = self.0.last.borrow().clone();
         let _ = last.await;
         let transaction = self.0.database().read()?;
-        let names = transaction.object_store(NAMES).map_err(failed)?;
+        let directory = Directory::read(&transaction).await?;
+        if directory.is_unfinished() {
+            let detail = "the database is being filled".to_owned();
+            return Err(StorageError { outcome: Outcome::Definite, kind: StorageErrorKind::Missing, detail });
+        }
         let chunks = transaction.object_store(CHUNKS).map_err(failed)?;
-        let (keys, numbers) = (names.get_all_keys().map_err(failed)?, names.get_all().map_err(failed)?);
-        let keys: Array = event::result(&keys).await?.unchecked_into();
-        let numbers: Array = event::result(&numbers).await?.unchecked_into();
-        for (name, number) in keys.iter().zip(numbers.iter()) {
-            let name = name.as_string().unwrap_or_default();
-            if name == UNFINISHED {
-                let detail = "the database is being filled".to_owned();
-                return Err(StorageError { outcome: Outcome::Definite, kind: StorageErrorKind::Missing, detail });
+        let steps = (directory.files())
+            .flat_map(|(name, file)| (0..=file.len / STEP_BYTES).map(move |step| (name, file, step * STEP_BYTES)));
+        let mut steps = Ahead::new(steps.map(|(name, file, from)| {
+            let range = range_of(file.number, from, Some(from + STEP_BYTES))?;
+            Ok(((name, file.len, from), chunks.get_all_with_key(&range)?))
+        }));
+        let mut at = 0;
+        while let Some(((name, len, from), found)) = steps.next().await? {
+            if from == 0 {
+                each(Piece::File { name: name.to_string(), len })?;
+                at = 0;
             }
-            let number = number.as_f64().unwrap_or_default() as u32;
-            let len = len_of(&chunks, number).await?;
-            each(Piece::File { name: name.clone(), len })?;
-            read_file(&chunks, &name, (number, len), &mut each).await?;
+            for chunk in found.unchecked_into::<Array>() {
+                let chunk: Uint8Array = chunk.unchecked_into();
+                at += u64::from(chunk.length());
+                each(Piece::Bytes(chunk))?;
+            }
+            if !(len.min(from + STEP_BYTES)..=len).contains(&at) {
+                return Err(lost(name, from));
+            }
         }
         Ok(())
     }
-}
-
-async fn len_of(chunks: &IdbObjectStore, number: u32) -> Result<u64, StorageError> {
-    let failed = |why: JsValue| storage_error(Outcome::Definite, &why);
-    let range = whole_file(number).map_err(failed)?;
-    let last = chunks.open_cursor_with_range_and_direction(&range, IdbCursorDirection::Prev).map_err(failed)?;
-    match event::result(&last).await?.dyn_into::<IdbCursorWithValue>() {
-        Ok(cursor) => end_of_chunk(&cursor).map_err(failed),
-        Err(_) => Ok(0),
-    }
-}
-
-async fn read_file(
-    chunks: &IdbObjectStore,
-    name: &str,
-    (number, len): (u32, u64),
-    each: &mut impl FnMut(Piece) -> Result<(), StorageError>,
-) -> Result<(), StorageError> {
-    let failed = |why: JsValue| storage_error(Outcome::Definite, &why);
-    let mut at = 0;
-    while at < len {
-        let range = range_of(number, at, None).map_err(failed)?;
-        let keys = chunks.get_all_keys_with_key_and_limit(&range, CHUNKS_AT_ONCE).map_err(failed)?;
-        let values = chunks.get_all_with_key_and_limit(&range, CHUNKS_AT_ONCE).map_err(failed)?;
-        let keys: Array = event::result(&keys).await?.unchecked_into();
-        let values: Array = event::result(&values).await?.unchecked_into();
-        let before = at;
-        for (key, chunk) in keys.iter().zip(values.iter()) {
-            let chunk: Uint8Array = chunk.unchecked_into();
-            if place_of(&key) != Some(at) {
-                return Err(lost(name, at));
-            }
-            at += u64::from(chunk.length());
-            each(Piece::Bytes(chunk))?;
-        }
-        if at == before {
-            return Err(lost(name, at));
-        }
-    }
-    Ok(())
 }

@@ -10,6 +10,7 @@ mod failures;
 mod lock;
 mod room;
 mod slice;
+mod snapshot;
 mod storage;
 mod together;
 

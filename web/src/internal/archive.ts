@@ -6,7 +6,7 @@
  * has a `checksum`. Who changes files on purpose takes that out.
  */
 
-import { createTarDecoder, createTarPacker } from 'modern-tar';
+import { createTarDecoder, createTarPacker, type TarPackController } from 'modern-tar';
 import { crc32c } from './crc.js';
 import { removeCluster } from './database.js';
 import type { Native, NativeCluster } from './native.js';
@@ -21,12 +21,6 @@ const FILES_MAX = 200_000;
 const PART_BYTES = 8 * 1024 * 1024;
 
 type Progress = (done: number, total: number) => void;
-
-interface Gathered {
-  name: string;
-  parts: BlobPart[];
-  size: number;
-}
 
 /** The sum, in 32 bits, of each file's CRC-32C over its path and its bytes: the same in whatever order they are packed. */
 class Checksum {
@@ -47,17 +41,17 @@ class Checksum {
   }
 }
 
-/** One broker's files, as they come. */
-class LogDir {
-  readonly files: Gathered[] = [];
+/** Files as they come. Their bytes lie one behind the other: a Blob for each takes longer to make and to read than most files do. */
+class Files {
   readonly checksum = new Checksum();
+  readonly #listed: { name: string; size: number }[] = [];
+  readonly #parts: Blob[] = [];
   #held: Uint8Array<ArrayBuffer>[] = [];
   #heldBytes = 0;
 
-  file(path: string, size: number): void {
-    this.settle();
-    this.files.push({ name: path, parts: [], size });
-    this.checksum.file(path);
+  file(name: string, size: number): void {
+    this.#listed.push({ name, size });
+    this.checksum.file(name);
   }
 
   /** Whether a part was made of them. */
@@ -66,20 +60,31 @@ class LogDir {
     this.#held.push(bytes);
     this.#heldBytes += bytes.length;
     if (this.#heldBytes < PART_BYTES) return false;
-    this.settle();
+    this.#parts.push(new Blob(this.#held));
+    [this.#held, this.#heldBytes] = [[], 0];
     return true;
   }
 
-  settle(): void {
-    if (this.#held.length > 0) this.files.at(-1)!.parts.push(new Blob(this.#held));
-    [this.#held, this.#heldBytes] = [[], 0];
+  async addTo(tar: TarPackController): Promise<void> {
+    const reader = new Blob([...this.#parts, ...this.#held]).stream().getReader();
+    let read = new Uint8Array();
+    for (const { name, size } of this.#listed) {
+      const body = tar.add({ name, size, type: 'file', mode: 0o644 }).getWriter();
+      for (let left = size; left > 0;) {
+        if (read.length === 0) read = (await reader.read()).value!;
+        const own = read.subarray(0, left);
+        [read, left] = [read.subarray(own.length), left - own.length];
+        await body.write(own);
+      }
+      await body.close();
+    }
   }
 }
 
 export async function exportCluster(cluster: NativeCluster, onProgress: Progress): Promise<Blob> {
   const total = (await cluster.status()).storedBytes;
   const { clusterId, build, brokers } = cluster.about();
-  const dirs = Array.from({ length: brokers }, () => new LogDir());
+  const dirs = Array.from({ length: brokers }, () => new Files());
   let done = 0;
   await cluster.export({
     file: (broker, name, size) => dirs[broker - 1]!.file(`broker-${broker}/${name}`, size),
@@ -88,20 +93,19 @@ export async function exportCluster(cluster: NativeCluster, onProgress: Progress
       if (dirs[broker - 1]!.bytes(bytes)) onProgress(Math.min(done, total), total);
     },
   });
-  dirs.forEach(dir => dir.settle());
   onProgress(total, total);
   const checksum = dirs.reduce((sum, dir) => (sum + dir.checksum.value) >>> 0, 0);
-  const about = new Blob([JSON.stringify({ format: FORMAT, clusterId, build, brokers, checksum })]);
-  return pack([{ name: ABOUT, parts: [about], size: about.size }, ...dirs.flatMap(dir => dir.files)]);
+  const text = new TextEncoder().encode(JSON.stringify({ format: FORMAT, clusterId, build, brokers, checksum }));
+  const about = new Files();
+  about.file(ABOUT, text.length);
+  about.bytes(text);
+  return pack([about, ...dirs]);
 }
 
-async function pack(files: Gathered[]): Promise<Blob> {
+async function pack(all: Files[]): Promise<Blob> {
   const { readable, controller } = createTarPacker();
   const packed = new Response(readable).blob();
-  for (const { name, parts, size } of files) {
-    const body = controller.add({ name, size, type: 'file', mode: 0o644 });
-    await new Blob(parts).stream().pipeTo(body);
-  }
+  for (const files of all) await files.addTo(controller);
   controller.finalize();
   return new Blob([await packed], { type: 'application/x-tar' });
 }

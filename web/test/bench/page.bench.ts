@@ -13,7 +13,7 @@ import { PAGE } from '../browser/drive/built.js';
 import { startChromium } from '../browser/drive/chromium.js';
 import { serve } from '../browser/drive/server.js';
 import type { Tab } from '../browser/drive/tab.js';
-import { engineRate, firstRecord, plainRate, produceRate, type Load, type Rate } from './rates.js';
+import { engineRate, firstRecord, manyPartitions, plainRate, produceRate, type Load, type Rate } from './rates.js';
 
 const ROUNDS = Number(process.env['OTTLA_BENCH_ROUNDS'] ?? 5);
 const AIM_RATIO = 0.7;
@@ -108,6 +108,25 @@ async function compare(tab: Tab, name: string, asked: Load): Promise<void> {
   );
 }
 
+/** The package's own call: 60 records of 1 KiB, 8 calls at once; and one record, one call after the other. */
+async function calls(tab: Tab, brokers: number): Promise<void> {
+  const count = 400;
+  const [many, one] = await tab.look<[Rate, Rate]>(
+    `await bench.Cluster.delete('rate');
+     const cluster = await bench.Cluster.start({ name: 'rate', brokers: ${brokers} });
+     await cluster.createTopic({ name: 't', partitions: ${PARTITIONS} });
+     const rates = [await bench.produceRate(cluster, 8, of, 60), await bench.produceRate(cluster, 1, of, 1)];
+     await cluster.stop();
+     return rates;`,
+    count,
+  );
+  row(
+    `produce(), ${brokers === 1 ? 'one broker' : `${brokers} brokers`}`,
+    `${perSecond(many).toFixed(1).padStart(7)} MB/s`,
+    `${(one.millis / count).toFixed(1)} ms for one record`,
+  );
+}
+
 const ASSETS = join(PAGE, 'assets');
 
 /** The file of a module, `wasm` for the engine's or `lab`. */
@@ -135,7 +154,7 @@ test('the page', async () => {
   await tab.look(`
     const Cluster = (await ottla.ready).constructor;
     await ottla.cluster.stop();
-    globalThis.bench = { Cluster, engineRate: ${engineRate}, plainRate: ${plainRate}, produceRate: ${produceRate}, firstRecord: ${firstRecord} };`);
+    globalThis.bench = { Cluster, engineRate: ${engineRate}, plainRate: ${plainRate}, produceRate: ${produceRate}, firstRecord: ${firstRecord}, manyPartitions: ${manyPartitions} };`);
 
   for (const [name, source, brokers] of [
     ['compiled before', 'bench.module', 1],
@@ -160,15 +179,9 @@ test('the page', async () => {
   await compare(tab, '60 KiB batches, 8 connections', load(60, 8, 64));
   await compare(tab, '16 KiB batches, 8 connections', load(16, 8, 24));
   await compare(tab, '16 KiB batches, 1 connection', load(16, 1, 8));
-  const calls = await tab.look<Rate>(
-    `await bench.Cluster.delete('rate');
-     const cluster = await bench.Cluster.start({ name: 'rate', brokers: 1 });
-     await cluster.createTopic({ name: 't', partitions: ${PARTITIONS} });
-     const rate = await bench.produceRate(cluster, 8, 400, 60);
-     await cluster.stop();
-     return rate;`,
-  );
-  row('produce() of 60 records of 1 KiB, 8 at once', `${perSecond(calls).toFixed(1).padStart(7)} MB/s`);
+  for (const brokers of [1, 3]) await calls(tab, brokers);
+  const took = await tab.look<Record<string, number>>('return bench.manyPartitions(bench.Cluster, 100);');
+  row('100 partitions on 3 brokers', ...Object.entries(took).map(([what, ms]) => `${ms.toFixed(0)} ms to ${what}`));
   await browser.close();
   await server.close();
 });

@@ -112,3 +112,21 @@ export async function firstRecord(
   };
   return { fresh: await millis(true), existing: await millis(false) };
 }
+
+/** Milliseconds to start a cluster again, and to export it, once each of so many partitions has records and indexes. */
+export async function manyPartitions(start: typeof Cluster, partitions: number): Promise<Record<string, number>> {
+  await start.delete('many');
+  const first = await start.start({ name: 'many' });
+  await first.createTopic({ name: 't', partitions });
+  const records = [{ value: crypto.getRandomValues(new Uint8Array(5_000)) }];
+  for (let sent = 0; sent < 2 * partitions; sent++)
+    await first.produce({ topic: 't', partition: sent % partitions, records });
+  await first.stop();
+  const begun = performance.now();
+  const again = await start.start({ name: 'many' });
+  const started = performance.now();
+  await again.export();
+  const exported = performance.now();
+  await again.stop();
+  return { start: started - begun, export: exported - started };
+}
