@@ -196,6 +196,7 @@ impl Host {
         M: Machine<Call = NodeCall, Answer = NodeAnswer> + 'static,
     {
         let config = broker_config(&options.configs).map_err(CannotStart::Config)?;
+        let advertised = properties::advertised(&options.configs, options.id).map_err(CannotStart::Config)?;
         let mut dir = properties::dir_options(&options.configs);
         let path = match &options.storage {
             StorageOption::Files(path) => Some(std::path::absolute(path).map_err(CannotStart::Platform)?),
@@ -216,7 +217,7 @@ impl Host {
         let (id, membership, properties) = (options.id, options.membership, options.configs);
         let served = Served::start(listeners, move |address, door| {
             let random = std::hash::BuildHasher::hash_one(&std::hash::RandomState::new(), address);
-            let address = properties::advertised(&properties, id, address_of(address));
+            let address = advertised(address_of(address));
             let seed = Seed { id, address, config, dir, path, membership, properties, random };
             (make(seed), storage, attend(door, on_ready, on_recovery))
         });

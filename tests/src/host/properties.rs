@@ -98,15 +98,23 @@ pub fn broker_config(properties: &[(String, String)]) -> Result<BrokerConfig, Co
     Ok(config)
 }
 
-/// Where clients are told that a broker is, which listens at `own`. The properties are of the first, and the others' ports follow its;
-/// port 0 is the one listened at. `broker_config` has refused those that cannot be.
-pub(super) fn advertised(properties: &[(String, String)], broker: BrokerId, own: Address) -> Address {
-    let said = properties.iter().rfind(|(name, _)| name == ADVERTISED).and_then(|(_, value)| listener(value).ok());
-    match said {
-        Some(Address { host, port: 0 }) => Address { host, ..own },
-        Some(Address { host, port }) => Address { host, port: port.saturating_add(broker.0.saturating_sub(1) as u16) },
-        None => own,
+/// Where clients are told that a broker is, by where it listens. The properties are of the first, and the others' ports follow its;
+/// port 0 is the one listened at.
+pub(super) fn advertised(
+    properties: &[(String, String)],
+    broker: BrokerId,
+) -> Result<impl FnOnce(Address) -> Address + use<>, ConfigError> {
+    let said = properties.iter().rfind(|(name, _)| name == ADVERTISED);
+    let mut said = said.map(|(_, value)| listener(value)).transpose()?;
+    if let Some(Address { port: port @ 1.., .. }) = &mut said {
+        let why = format!("the port of broker {} would be above 65535", broker.0);
+        let own = u16::try_from(i64::from(*port) + i64::from(broker.0.max(1) - 1));
+        *port = own.map_err(|_| ConfigError::InvalidValue { name: ADVERTISED, why })?;
     }
+    Ok(|own| match said {
+        Some(Address { host, port: 0 }) => Address { host, ..own },
+        said => said.unwrap_or(own),
+    })
 }
 
 fn listener(value: &str) -> Result<Address, ConfigError> {
@@ -212,12 +220,14 @@ mod tests {
             let properties = [(ADVERTISED, listener)];
             of(&properties)?;
             let own = Address { host: "127.0.0.1".to_owned(), port: 7 };
-            let Address { host, port } = advertised(&owned(&properties), BrokerId(broker), own);
+            let tell = advertised(&owned(&properties), BrokerId(broker)).map_err(|why| why.to_string())?;
+            let Address { host, port } = tell(own);
             Ok::<_, String>(format!("{host} {port}"))
         };
         assert_eq!(told("PLAINTEXT://proxy:9092", 1).unwrap(), "proxy 9092");
         assert_eq!(told("PLAINTEXT://[::1]:9092", 3).unwrap(), "::1 9094");
         assert_eq!(told("PLAINTEXT://localhost:0", 3).unwrap(), "localhost 7");
+        assert!(told("PLAINTEXT://proxy:65534", 3).unwrap_err().contains("broker 3 would be above 65535"));
         for wrong in ["proxy:1", "SSL://proxy:1", "PLAINTEXT://:1", "PLAINTEXT://a:65536", "PLAINTEXT://a:1,B://b:2"] {
             assert!(told(wrong, 1).unwrap_err().contains("PLAINTEXT://HOST:PORT"), "{wrong}");
         }
