@@ -1,6 +1,7 @@
 //! The four codecs.
 //!
 //! Every `decompress` gives at most the bytes it is allowed: what would be more is `TooLarge`, found before it is made.
+//! It is to read nothing that Kafka cannot: a broker that took such a batch would stop every Java consumer at it.
 
 mod gzip;
 mod lz4;
@@ -37,10 +38,16 @@ impl Compression {
     }
 }
 
-/// Reads to the end, but never more than `bytes_max`.
-fn read_bounded(reader: impl std::io::Read, bytes_max: usize) -> Result<Vec<u8>, BatchError> {
-    let mut bytes = Vec::new();
-    let mut bounded = std::io::Read::take(reader, bytes_max as u64 + 1);
-    std::io::Read::read_to_end(&mut bounded, &mut bytes).map_err(|_| BatchError::Compressed)?;
-    if bytes.len() > bytes_max { Err(BatchError::TooLarge) } else { Ok(bytes) }
+/// Takes `len` bytes off the front of `rest`.
+fn take<'a>(rest: &mut &'a [u8], len: usize) -> Result<&'a [u8], BatchError> {
+    rest.split_off(..len).ok_or(BatchError::Compressed)
+}
+
+fn take_array<const LEN: usize>(rest: &mut &[u8]) -> Result<[u8; LEN], BatchError> {
+    take(rest, LEN)?.try_into().map_err(|_| BatchError::Compressed)
+}
+
+/// What a codec's format asks for.
+fn require(holds: bool) -> Result<(), BatchError> {
+    if holds { Ok(()) } else { Err(BatchError::Compressed) }
 }

@@ -1,4 +1,4 @@
-//! CRC-32C (Castagnoli), which covers a batch from its attributes on.
+//! CRC-32C (Castagnoli), which covers a batch from its attributes on, and gzip's CRC-32.
 //!
 //! Natively the processor's own instructions do it. wasm32 has none: there three streams of slicing-by-8 run side by
 //! side, because one alone waits for its own table loads; they are joined by a table that moves a CRC over one block.
@@ -11,24 +11,18 @@ pub fn crc32c(parts: &[&[u8]]) -> u32 {
     digest.finalize() as u32
 }
 
-/// Of all parts in order, as if they were one piece.
-#[cfg(target_arch = "wasm32")]
-pub fn crc32c(parts: &[&[u8]]) -> u32 {
-    parts.iter().fold(0, |crc, part| tables::append(crc, part))
+#[cfg(not(target_arch = "wasm32"))]
+pub fn crc32(bytes: &[u8]) -> u32 {
+    crc_fast::checksum(crc_fast::CrcAlgorithm::Crc32IsoHdlc, bytes) as u32
 }
 
-/// What each byte makes of a CRC of 32 bits, with its polynomial reversed.
-pub(super) fn table(polynomial: u32) -> [u32; 256] {
-    let bit = |crc: u32, _| if crc & 1 == 1 { crc >> 1 ^ polynomial } else { crc >> 1 };
-    std::array::from_fn(|byte| (0..8).fold(byte as u32, bit))
-}
+#[cfg(target_arch = "wasm32")]
+pub use tables::{crc32, crc32c};
 
 #[cfg(any(test, target_arch = "wasm32"))]
 mod tables {
     use std::sync::LazyLock;
 
-    /// Reversed polynomial of CRC-32C.
-    const POLYNOMIAL: u32 = 0x82f6_3b78;
     /// Words each of the three streams takes per round.
     const WORDS: usize = 128;
 
@@ -37,14 +31,18 @@ mod tables {
     type Shift = [[u32; 256]; 4];
 
     /// Made at the first use: 12 kB that no compression makes smaller are more than the loops that make them.
-    static TABLES: LazyLock<(Slices, Shift)> = LazyLock::new(|| {
-        let slices = slices();
-        let shift = shift(&slices[0]);
-        (slices, shift)
-    });
+    static CASTAGNOLI: LazyLock<(Slices, Shift)> = LazyLock::new(|| of_reversed(0x82f6_3b78));
+    static GZIP: LazyLock<(Slices, Shift)> = LazyLock::new(|| of_reversed(0xedb8_8320));
 
-    pub(super) fn append(crc: u32, bytes: &[u8]) -> u32 {
-        let (slices, shift) = &*TABLES;
+    pub fn crc32c(parts: &[&[u8]]) -> u32 {
+        parts.iter().fold(0, |crc, part| append(&CASTAGNOLI, crc, part))
+    }
+
+    pub fn crc32(bytes: &[u8]) -> u32 {
+        append(&GZIP, 0, bytes)
+    }
+
+    fn append((slices, shift): &(Slices, Shift), crc: u32, bytes: &[u8]) -> u32 {
         let (words, rest) = bytes.as_chunks();
         let (rounds, words) = words.as_chunks();
         let crc = rounds.iter().fold(!crc, |crc, round| three_blocks(slices, shift, crc, round));
@@ -84,16 +82,17 @@ mod tables {
             ^ shift[3][(crc >> 24) as usize]
     }
 
-    fn slices() -> Slices {
+    fn of_reversed(polynomial: u32) -> (Slices, Shift) {
+        let bit = |crc: u32, _| if crc & 1 == 1 { crc >> 1 ^ polynomial } else { crc >> 1 };
         let mut tables = [[0; 256]; 8];
-        tables[0] = super::table(POLYNOMIAL);
+        tables[0] = std::array::from_fn(|byte| (0..8).fold(byte as u32, bit));
         for slice in 1..8 {
             for byte in 0..256 {
                 let crc = tables[slice - 1][byte];
                 tables[slice][byte] = tables[0][(crc & 255) as usize] ^ crc >> 8;
             }
         }
-        tables
+        (tables, shift(&tables[0]))
     }
 
     /// Moving over zeros is linear: where each of the 32 bits goes says where every sum of them goes.
@@ -116,7 +115,8 @@ mod tests {
     #[test]
     fn the_check_value_of_the_catalogue() {
         assert_eq!(crc32c(&[b"1234", b"", b"56789"]), 0xe306_9283);
-        assert_eq!(tables::append(0, b"123456789"), 0xe306_9283);
+        assert_eq!(tables::crc32c(&[b"123456789"]), 0xe306_9283);
+        assert_eq!(crc32(b"123456789"), 0xcbf4_3926);
     }
 
     #[test]
@@ -124,9 +124,10 @@ mod tests {
         let bytes: Vec<u8> = (0..10_000_u32).map(|number| (number.wrapping_mul(2_654_435_761) >> 13) as u8).collect();
         for len in (0..100).chain([1023, 1024, 1025, 3071, 3072, 3073, 6143, 6144, 9999, 10_000]) {
             let whole = crc32c(&[&bytes[..len]]);
-            assert_eq!(tables::append(0, &bytes[..len]), whole, "{len}");
+            assert_eq!(tables::crc32c(&[&bytes[..len]]), whole, "{len}");
             let (head, tail) = bytes[..len].split_at(len / 3);
-            assert_eq!(tables::append(tables::append(0, head), tail), whole, "{len} in two");
+            assert_eq!(tables::crc32c(&[head, tail]), whole, "{len} in two");
+            assert_eq!(tables::crc32(&bytes[..len]), crc32(&bytes[..len]), "{len} of gzip");
         }
     }
 }

@@ -36,7 +36,9 @@ impl BatchError {
     /// What Kafka answers for it (`DefaultRecordBatch.ensureValid`, `LogValidator`).
     pub fn code(self) -> ErrorCode {
         match self {
-            Self::Truncated | Self::Length | Self::Crc | Self::Compressed => ErrorCode::CorruptMessage,
+            Self::Truncated | Self::Length | Self::Crc => ErrorCode::CorruptMessage,
+            // Its CRC is right, so it is as it was made. After CORRUPT_MESSAGE a producer would send it again and again.
+            Self::Compressed => ErrorCode::InvalidRecord,
             Self::Timestamp => ErrorCode::InvalidTimestamp,
             Self::UnknownCompression => ErrorCode::UnsupportedCompressionType,
             Self::TooLarge => ErrorCode::MessageTooLarge,

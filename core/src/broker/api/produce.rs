@@ -24,6 +24,8 @@
 //!   have the time of its append on a topic that keeps its producers'.
 //! - MESSAGE_TOO_LARGE also for a batch whose records are more than 64 MiB, or more than a million with their headers, and for
 //!   zstd above level 19.
+//! - INVALID_RECORD for records that do not decompress, where Kafka mostly says UNKNOWN_SERVER_ERROR. Also for damage that Kafka
+//!   overlooks, such as a wrong sum of an LZ4 frame or bytes behind gzip. Some damage inside a block of zstd only Kafka finds.
 //! - OUT_OF_ORDER_SEQUENCE_NUMBER where a log's very first batch does not begin at sequence 0. Kafka 4.4 takes it, and then never
 //!   the batch that it has overtaken (KAFKA-15591, mended for 4.5).
 //! - A transactional batch of an epoch that is yet to come leaves no trace. After one, Kafka may want the producer's next at sequence 0.

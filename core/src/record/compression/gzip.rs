@@ -1,7 +1,5 @@
 //! Gzip (RFC 1952) around deflate: one member or several, its sums checked.
 
-use std::sync::LazyLock;
-
 use miniz_oxide::{
     deflate::compress_to_vec,
     inflate::{
@@ -10,7 +8,8 @@ use miniz_oxide::{
     },
 };
 
-use crate::record::{BatchError, crc::table};
+use super::{require, take_array};
+use crate::record::{BatchError, crc::crc32};
 
 const HEAD: [u8; 10] = [0x1f, 0x8b, 8, 0, 0, 0, 0, 0, 0, 0xff];
 const LEVEL: u8 = 6;
@@ -34,12 +33,9 @@ pub(super) fn decompress(mut bytes: &[u8], bytes_max: usize) -> Result<Vec<u8>, 
     let mut start = 0;
     loop {
         let deflated = after_head(bytes).ok_or(BatchError::Compressed)?;
-        let (end, rest) = inflate_member(&mut state, deflated, (&mut all, start), bytes_max)?;
-        let (sums, rest) = rest.split_first_chunk::<8>().ok_or(BatchError::Compressed)?;
-        let member = &all[start..end];
-        if sums[..4] != crc32(member).to_le_bytes() || sums[4..] != (member.len() as u32).to_le_bytes() {
-            return Err(BatchError::Compressed);
-        }
+        let (end, mut rest) = inflate_member(&mut state, deflated, (&mut all, start), bytes_max)?;
+        require(take_array(&mut rest)? == crc32(&all[start..end]).to_le_bytes())?;
+        require(take_array(&mut rest)? == ((end - start) as u32).to_le_bytes())?;
         if rest.is_empty() {
             all.truncate(end);
             return Ok(all);
@@ -65,7 +61,10 @@ fn after_head(bytes: &[u8]) -> Option<&[u8]> {
             rest = &rest[end + 1..];
         }
     }
-    if flags & HEAD_CRC_FLAG != 0 { rest.get(2..) } else { Some(rest) }
+    if flags & HEAD_CRC_FLAG != 0 {
+        rest = rest.strip_prefix(&crc32(&bytes[..bytes.len() - rest.len()]).to_le_bytes()[..2])?;
+    }
+    Some(rest)
 }
 
 /// Writes what a member holds to `all` from `start` on. Gives where that ends, and what follows the member.
@@ -89,10 +88,3 @@ fn inflate_member<'a>(
         }
     }
 }
-
-fn crc32(bytes: &[u8]) -> u32 {
-    let table = &*CRC_TABLE;
-    !bytes.iter().fold(!0, |crc: u32, &byte| table[(crc as u8 ^ byte) as usize] ^ crc >> 8)
-}
-
-static CRC_TABLE: LazyLock<[u32; 256]> = LazyLock::new(|| table(0xedb8_8320));

@@ -2,6 +2,7 @@
 
 use snap::raw::{Decoder, Encoder, decompress_len};
 
+use super::{require, take, take_array};
 use crate::record::BatchError;
 
 /// Magic, then version 1 and the oldest version that can read it, 1.
@@ -18,20 +19,23 @@ pub(super) fn compress(bytes: &[u8]) -> Vec<u8> {
     stream
 }
 
-pub(super) fn decompress(bytes: &[u8], bytes_max: usize) -> Result<Vec<u8>, BatchError> {
+pub(super) fn decompress(mut bytes: &[u8], bytes_max: usize) -> Result<Vec<u8>, BatchError> {
     let mut all = Vec::new();
-    if bytes.get(..8) != Some(&STREAM_HEAD[..8]) {
+    if !bytes.starts_with(&STREAM_HEAD[..8]) {
         append_block(&mut all, bytes, bytes_max)?;
         return Ok(all);
     }
-    let mut rest = bytes.get(STREAM_HEAD.len()..).ok_or(BatchError::Compressed)?;
-    while let Some((len, after)) = rest.split_first_chunk::<4>() {
-        let len = u32::from_be_bytes(*len) as usize;
-        let (block, after) = after.split_at_checked(len).ok_or(BatchError::Compressed)?;
-        append_block(&mut all, block, bytes_max)?;
-        rest = after;
+    take(&mut bytes, STREAM_HEAD.len())?;
+    while !bytes.is_empty() {
+        // One stream may follow another.
+        if let Some(rest) = bytes.strip_prefix(&STREAM_HEAD) {
+            bytes = rest;
+        } else {
+            let len = u32::from_be_bytes(take_array(&mut bytes)?);
+            append_block(&mut all, take(&mut bytes, len as usize)?, bytes_max)?;
+        }
     }
-    if rest.is_empty() { Ok(all) } else { Err(BatchError::Compressed) }
+    Ok(all)
 }
 
 fn append_block(all: &mut Vec<u8>, block: &[u8], bytes_max: usize) -> Result<(), BatchError> {
@@ -40,11 +44,9 @@ fn append_block(all: &mut Vec<u8>, block: &[u8], bytes_max: usize) -> Result<(),
         return Err(BatchError::TooLarge);
     }
     // The claim is only believed as far as the block could make it true: a byte gives at most 64 / 3 of them.
-    if len > block.len().saturating_mul(22) {
-        return Err(BatchError::Compressed);
-    }
+    require(len <= block.len().saturating_mul(22))?;
     let start = all.len();
     all.resize(start + len, 0);
     let written = Decoder::new().decompress(block, &mut all[start..]).map_err(|_| BatchError::Compressed)?;
-    if written == len { Ok(()) } else { Err(BatchError::Compressed) }
+    require(written == len)
 }

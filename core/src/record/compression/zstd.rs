@@ -5,37 +5,58 @@ use ruzstd::{
     encoding::{CompressionLevel, compress_to_vec},
 };
 
+use super::{require, take, take_array};
 use crate::record::BatchError;
 
 /// RFC 8878 asks every decoder for this much; zstd's levels up to 19 write no more.
 const WINDOW_BYTES_MAX: u64 = 8 << 20;
+const RESERVED_FLAG: u8 = 8;
+/// With any of these a frame says how much it holds.
+const SIZE_FLAGS: u8 = 0xe0;
 
 pub(super) fn compress(bytes: &[u8]) -> Vec<u8> {
     compress_to_vec(bytes, CompressionLevel::Fastest)
 }
 
 pub(super) fn decompress(mut bytes: &[u8], bytes_max: usize) -> Result<Vec<u8>, BatchError> {
-    if bytes.is_empty() {
-        return Err(BatchError::Compressed);
-    }
+    require(!bytes.is_empty())?;
     let mut decoder = FrameDecoder::new();
     decoder.set_max_window_size(WINDOW_BYTES_MAX);
     let mut all = Vec::new();
     while !bytes.is_empty() {
-        decoder.init(&mut bytes).map_err(|why| match why {
-            // Nothing is damaged, so a producer must not send it again.
-            FrameDecoderError::WindowSizeTooBig { .. } => BatchError::TooLarge,
-            _ => BatchError::Compressed,
-        })?;
-        // A block gives 128 KiB at most.
-        while !decoder.is_finished() {
-            let one = BlockDecodingStrategy::UptoBlocks(1);
-            decoder.decode_blocks(&mut bytes, one).map_err(|_| BatchError::Compressed)?;
-            if decoder.can_collect() > bytes_max - all.len() {
-                return Err(BatchError::TooLarge);
-            }
-            decoder.collect_to_writer(&mut all).map_err(|_| BatchError::Compressed)?;
+        // A frame to be skipped, with which some encoders pad.
+        if let [0x50..=0x5f, 0x2a, 0x4d, 0x18, rest @ ..] = bytes {
+            bytes = rest;
+            let len = u32::from_le_bytes(take_array(&mut bytes)?);
+            take(&mut bytes, len as usize)?;
+        } else {
+            append_frame(&mut decoder, &mut bytes, &mut all, bytes_max)?;
         }
     }
     Ok(all)
+}
+
+fn append_frame(
+    decoder: &mut FrameDecoder,
+    rest: &mut &[u8],
+    all: &mut Vec<u8>,
+    bytes_max: usize,
+) -> Result<(), BatchError> {
+    let (start, flags) = (all.len(), *rest.get(4).ok_or(BatchError::Compressed)?);
+    decoder.init(&mut *rest).map_err(|why| match why {
+        FrameDecoderError::WindowSizeTooBig { .. } => BatchError::TooLarge,
+        _ => BatchError::Compressed,
+    })?;
+    // A block gives 128 KiB at most.
+    while !decoder.is_finished() {
+        decoder.decode_blocks(&mut *rest, BlockDecodingStrategy::UptoBlocks(1)).map_err(|_| BatchError::Compressed)?;
+        if decoder.can_collect() > bytes_max - all.len() {
+            return Err(BatchError::TooLarge);
+        }
+        decoder.collect_to_writer(&mut *all).map_err(|_| BatchError::Compressed)?;
+    }
+    // The library leaves these three to its caller.
+    require(flags & RESERVED_FLAG == 0)?;
+    require(flags & SIZE_FLAGS == 0 || decoder.content_size() == (all.len() - start) as u64)?;
+    require(decoder.get_checksum_from_data().is_none_or(|sum| Some(sum) == decoder.get_calculated_checksum()))
 }

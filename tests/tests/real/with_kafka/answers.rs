@@ -4,6 +4,7 @@
 
 mod access;
 mod both;
+mod codecs;
 mod configs;
 mod drawn;
 mod fetch;

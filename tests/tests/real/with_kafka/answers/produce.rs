@@ -159,10 +159,10 @@ fn only_wrong_for_us() -> Vec<(&'static str, Bytes, ErrorCode)> {
         ("log append time", but(|batch| batch.attributes = 1 << 3), ErrorCode::InvalidTimestamp),
         ("a delete horizon", but(|batch| batch.attributes = 1 << 6), ErrorCode::InvalidRecord),
         ("an unknown codec", but(|batch| batch.attributes = 5), ErrorCode::UnsupportedCompressionType),
-        ("gzip that is none", but(|batch| batch.attributes = 1), ErrorCode::CorruptMessage),
-        ("snappy that is none", but(|batch| batch.attributes = 2), ErrorCode::CorruptMessage),
-        ("lz4 that is none", but(|batch| batch.attributes = 3), ErrorCode::CorruptMessage),
-        ("zstd that is none", but(|batch| batch.attributes = 4), ErrorCode::CorruptMessage),
+        ("gzip that is none", but(|batch| batch.attributes = 1), ErrorCode::InvalidRecord),
+        ("snappy that is none", but(|batch| batch.attributes = 2), ErrorCode::InvalidRecord),
+        ("lz4 that is none", but(|batch| batch.attributes = 3), ErrorCode::InvalidRecord),
+        ("zstd that is none", but(|batch| batch.attributes = 4), ErrorCode::InvalidRecord),
         ("an id without epoch", good().from_producer(77, -1, 0).bytes(), ErrorCode::InvalidRecord),
     ]
 }
