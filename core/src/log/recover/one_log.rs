@@ -1,4 +1,6 @@
 //! Reading one log back: its documents, the indexes of what is durable, then every batch from there on.
+//!
+//! What is right as it is stored is not written again: a full disk has no room to replace something of each of its logs.
 
 mod aborts;
 mod segments;
@@ -17,7 +19,6 @@ use crate::{
         aborted::AbortedTransactions,
         checkpoint,
         dir::DirOptions,
-        index::OffsetIndex,
         layout::{self, LogFile},
         leader_epoch::LeaderEpochs,
         log::LogParts,
@@ -29,9 +30,6 @@ use crate::{
     time::Timestamp,
     trace::event::Mended,
 };
-
-/// A segment larger than this without an index is read, so that readers need not load it whole.
-const UNINDEXED_BYTES_MAX: u64 = 1024 * 1024;
 
 /// A range of a file that is needed next.
 #[derive(Debug)]
@@ -90,6 +88,8 @@ pub(super) struct LogRecovery {
     /// Nothing of it was ever written.
     is_new: bool,
     epochs: LeaderEpochs,
+    /// As their document has them.
+    stored_epochs: LeaderEpochs,
     producers: ProducerState,
     /// What the transaction indexes say, by their segments.
     aborted: SortedMap<Offset, AbortedTransactions>,
@@ -97,6 +97,8 @@ pub(super) struct LogRecovery {
     /// Segments not yet begun: base offset and length of the log file.
     waiting: VecDeque<(Offset, u64)>,
     segments: Vec<Segment>,
+    /// What the files of offset index and time index hold, of the segment that is being read.
+    stored_indexes: [Bytes; 2],
     /// Where the next batch must begin.
     next_offset: Offset,
     has_read_batches: bool,
@@ -118,7 +120,7 @@ enum Stage {
     /// Snapshots that may serve; the last is tried next.
     Snapshot(Vec<Offset>),
     Index(Segment, u64),
-    TimeIndex(Segment, u64, OffsetIndex),
+    TimeIndex(Segment, u64, Bytes),
     /// The first batch's header, for the segment's age.
     First(Box<Scan>),
     Scan(Box<Scan>),
@@ -150,11 +152,13 @@ impl LogRecovery {
             is_nobodys: false,
             is_new: false,
             epochs: LeaderEpochs::default(),
+            stored_epochs: LeaderEpochs::default(),
             producers: ProducerState::new(options.producer_expiration),
             aborted: SortedMap::new(),
             below_snapshot: BelowSnapshot::default(),
             waiting: VecDeque::new(),
             segments: Vec::new(),
+            stored_indexes: Default::default(),
             next_offset: 0,
             has_read_batches: false,
             cut: Vec::new(),
@@ -218,6 +222,7 @@ impl LogRecovery {
             Stage::Epochs => {
                 let rows = checkpoint::read_epochs(&bytes).unwrap_or_default();
                 self.epochs = LeaderEpochs::from_rows(rows).unwrap_or_default();
+                self.stored_epochs = self.epochs.clone();
                 let of_index =
                     |file: &LogFile| if let LogFile::TransactionIndex(base) = file { Some(*base) } else { None };
                 self.stage = Stage::Aborted(self.files.keys().filter_map(of_index).collect());
@@ -257,18 +262,13 @@ impl LogRecovery {
                 }
             }
             Stage::Index(segment, len) => {
-                match OffsetIndex::decode(&bytes, len) {
-                    Some(offsets) if !offsets.is_empty() || len <= UNINDEXED_BYTES_MAX => {
-                        self.stage = Stage::TimeIndex(segment, len, offsets);
-                    }
-                    _ => {
-                        self.note_mended(Mended::IndexDamaged);
-                        self.enter_scan(segment, len, 0);
-                    }
-                }
+                self.stage = Stage::TimeIndex(segment, len, bytes);
                 Ok(())
             }
-            Stage::TimeIndex(segment, len, offsets) => self.on_indexes(segment, len, offsets, &bytes),
+            Stage::TimeIndex(segment, len, offsets) => {
+                self.stored_indexes = [offsets, bytes];
+                self.on_indexes(segment, len)
+            }
             Stage::First(mut scan) => {
                 if let Ok(first) = BatchHeader::parse(&bytes) {
                     scan.segment.set_first_timestamp(first.max_timestamp);
@@ -346,10 +346,9 @@ impl LogRecovery {
             self.next_offset = log_start;
         }
         let log_end = self.next_offset;
-        let before = self.epochs.rows().to_vec();
         self.epochs.truncate_end(log_end);
         self.epochs.truncate_start(log_start);
-        if self.epochs.rows() != before || self.has_read_batches {
+        if self.epochs.rows() != self.stored_epochs.rows() {
             let file = layout::path(&self.dir, LogFile::LeaderEpochs);
             self.write.push(WriteOp::Put { file, bytes: checkpoint::write_epochs(self.epochs.rows()) });
         }

@@ -17,6 +17,8 @@ pub(crate) struct Disk {
     durable: Files,
     unsynced: Vec<WriteOp>,
     pub(crate) capacity: Option<u64>,
+    /// Every file that a commit has named.
+    pub(crate) touched: SortedSet<FileName>,
 }
 
 impl Disk {
@@ -31,6 +33,7 @@ impl Disk {
             }
         }
         self.files = files;
+        self.touched.extend(ops.iter().flat_map(touched).cloned());
         self.unsynced.extend_from_slice(ops);
         if sync {
             self.unsynced.clear();

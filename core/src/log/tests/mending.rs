@@ -24,6 +24,21 @@ fn files(disk: &Disk, is_meant: fn(LogFile) -> bool) -> Vec<FileName> {
     disk.names().into_iter().filter(|name| layout::parse(name).is_some_and(|(_, file)| is_meant(file))).collect()
 }
 
+#[test]
+fn nothing_is_written_of_a_log_that_is_whole() {
+    for (seed, has_recovery_points) in (0..10).flat_map(|seed| [(seed, true), (seed, false)]) {
+        let mut follower = Follower::new(seed);
+        follower.give_some(&mut Rng::new(seed), 60);
+        let mut world = follower.world;
+        if !has_recovery_points {
+            world.disk.lose(layout::RECOVERY_POINTS);
+        }
+        world.disk.touched.clear();
+        open(&mut world);
+        assert_eq!(Vec::from_iter(world.disk.touched), [layout::BROKER_EPOCH.into()], "seed {seed}");
+    }
+}
+
 /// Begins anew at what `prepare` gives, and loses power at each call in turn. Gives each world that was left.
 fn begun_anew(prepare: impl Fn(&mut Follower) -> i64) -> impl Iterator<Item = World> {
     (0..20).flat_map(|seed| (0..5).map(move |call| (seed, call))).map(move |(seed, call)| {

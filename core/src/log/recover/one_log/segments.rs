@@ -24,6 +24,9 @@ use crate::{
     trace::event::Mended,
 };
 
+/// A segment larger than this without an index is read, so that readers need not load it whole.
+const UNINDEXED_BYTES_MAX: u64 = 1024 * 1024;
+
 impl LogRecovery {
     /// Decides which segments there are and from where on they are read.
     pub(super) fn enter_segments(&mut self) -> Result<(), Fatal> {
@@ -87,35 +90,26 @@ impl LogRecovery {
             self.drop_waiting();
             return Ok(());
         }
-        let segment = Segment::new(&self.dir, base, self.now);
-        if base < self.read_from {
-            self.stage = Stage::Index(segment, len);
-        } else {
-            self.enter_scan(segment, len, 0);
-        }
+        self.stage = Stage::Index(Segment::new(&self.dir, base, self.now), len);
         Ok(())
     }
 
-    pub(super) fn on_indexes(
-        &mut self,
-        mut segment: Segment,
-        len: u64,
-        offsets: OffsetIndex,
-        bytes: &[u8],
-    ) -> Result<(), Fatal> {
+    pub(super) fn on_indexes(&mut self, mut segment: Segment, len: u64) -> Result<(), Fatal> {
+        if segment.base_offset() >= self.read_from {
+            self.enter_scan(segment, len, 0);
+            return Ok(());
+        }
         let next = self.waiting.front().map(|next| next.0);
         // Not if it ends right there: the commit that sealed it may have been lost, and with it the last of the indexes.
         let is_durable = next.is_some_and(|next| next < self.read_from);
         let in_segment = |relative: u32| next.is_none_or(|next| segment.base_offset() + i64::from(relative) < next);
-        let is_offset_sane = offsets.last().is_none_or(|last| in_segment(last.0));
+        let [offsets, times] = &self.stored_indexes;
+        let offsets = OffsetIndex::decode(offsets, len)
+            .filter(|offsets| offsets.last().map_or(len <= UNINDEXED_BYTES_MAX, |last| in_segment(last.0)));
         // Zeros would say that all of it is of 1970, and due for retention.
         let is_sane = |last: (Timestamp, u32)| in_segment(last.1) && last != (Timestamp(0), 0);
-        match TimeIndex::decode(bytes).filter(|times| times.last().is_none_or(is_sane)) {
-            _ if !is_offset_sane => {
-                self.note_mended(Mended::IndexDamaged);
-                self.enter_scan(segment, len, 0);
-            }
-            Some(times) if is_durable && !times.is_empty() => {
+        match offsets.zip(TimeIndex::decode(times).filter(|times| times.last().is_none_or(is_sane))) {
+            Some((offsets, times)) if is_durable && !times.is_empty() => {
                 segment.restore(offsets, times, len);
                 *segment.aborted_mut() = self.aborted.get(&segment.base_offset()).cloned().unwrap_or_default();
                 self.segments.push(segment);
@@ -123,7 +117,7 @@ impl LogRecovery {
                 self.enter_next_segment()?;
             }
             // The first entry of the one comes with that of the other.
-            Some(times) if !is_durable && (offsets.is_empty() || !times.is_empty()) => {
+            Some((offsets, times)) if !is_durable && (offsets.is_empty() || !times.is_empty()) => {
                 segment.restore(offsets, times, len);
                 let position = segment.rewind(self.read_from);
                 self.enter_scan(segment, len, position);
@@ -136,7 +130,7 @@ impl LogRecovery {
         Ok(())
     }
 
-    pub(super) fn enter_scan(&mut self, segment: Segment, len: u64, position: u64) {
+    fn enter_scan(&mut self, segment: Segment, len: u64, position: u64) {
         let next = self.waiting.front().map(|next| next.0);
         let base = segment.base_offset();
         let begin = match segment.offsets().last() {
@@ -196,7 +190,6 @@ impl LogRecovery {
     }
 
     fn on_segment_end(&mut self, scan: Box<Scan>, cut: u64) -> Result<(), Fatal> {
-        let mut kept = scan.kept_entries;
         let next_offset = scan.next_offset();
         let mut segment = scan.segment;
         if cut > 0 {
@@ -212,6 +205,16 @@ impl LogRecovery {
         if is_sealed {
             segment.seal(&mut Vec::new());
         }
+        if self.stored_indexes != [segment.offsets().encode_from(0), segment.times().encode_from(0)] {
+            self.mend_indexes(&segment, scan.kept_entries, is_sealed);
+        }
+        self.mend_aborted(&mut segment);
+        self.segments.push(segment);
+        self.enter_next_segment()
+    }
+
+    /// `kept`: how many entries of each were believed.
+    fn mend_indexes(&mut self, segment: &Segment, mut kept: (u32, u32), is_sealed: bool) {
         let base = segment.base_offset();
         let lens = [
             (LogFile::Index(base), u64::from(kept.0) * OffsetIndex::ENTRY_BYTES),
@@ -231,9 +234,6 @@ impl LogRecovery {
             kept = (segment.offsets().len(), segment.times().len());
         }
         segment.write_indexes(kept, &mut self.write);
-        self.mend_aborted(&mut segment);
-        self.segments.push(segment);
-        self.enter_next_segment()
     }
 
     /// Segments that lie in the one before: the end came when compaction had put it in their place, and they were not removed yet.
