@@ -95,7 +95,12 @@ impl Log {
     /// Those of `read`.
     pub fn read_sparse(&self, from: Offset, below: Offset, most: (u32, bool)) -> Result<Read, ErrorCode> {
         self.check_offset(from)?;
-        Ok(self.read_at(from, below.min(self.log_end_offset()), most, true))
+        let below = below.min(self.log_end_offset());
+        // Of emptied segments in a row only the last is loaded: all of them may take longer than the reader waits, each time it asks.
+        let emptied =
+            self.segments_from(from).take_while(|segment| segment.base_offset() < below && segment.is_emptied());
+        let from = emptied.map(Segment::base_offset).fold(from, Offset::max);
+        Ok(self.read_at(from, below, most, true))
     }
 
     fn check_offset(&self, from: Offset) -> Result<(), ErrorCode> {

@@ -175,6 +175,11 @@ impl Segment {
         self.state.has_records
     }
 
+    /// It holds nothing but placeholders. What compaction keeps of a producer's last batch has no records either, but a time.
+    pub fn is_emptied(&self) -> bool {
+        !self.is_empty() && !self.has_records() && self.state.max_timestamp == Timestamp::NONE
+    }
+
     /// Where the batches that may hold `offset` begin.
     pub fn position_before(&self, offset: Offset) -> u64 {
         self.offsets.position_before(offset - self.base_offset)

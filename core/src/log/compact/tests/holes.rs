@@ -25,14 +25,16 @@ fn placeholders_in_memory_are_holes_for_a_consumer_but_for_the_last() {
 }
 
 #[test]
-fn a_placeholder_in_a_file_is_read_past_unless_the_readers_sight_ends_with_it() {
+fn one_load_gets_past_emptied_segments_unless_the_readers_sight_ends_with_them() {
     let mut broker = Broker::new();
-    for _ in 0..20 {
+    for _ in 0..40 {
         broker.put(&[("key", Some("value"))], None);
     }
     broker.compact().unwrap();
-    let second = broker.log.segments().nth(1).unwrap().base_offset();
-    for (below, next) in [(20, Some(second)), (second, None)] {
+    let emptied = broker.log.segments().take_while(|segment| !segment.has_records()).count();
+    assert!(emptied > 2, "{emptied}");
+    let base = |segment| broker.log.segments().nth(segment).unwrap().base_offset();
+    for (below, next) in [(40, Some(base(emptied))), (base(1), None), (base(2), None)] {
         let Ok(Read::Cold(range)) = broker.log.read_sparse(0, below, (1 << 20, true)) else { panic!("in memory") };
         let found = Log::cut(&range, broker.world.disk.load(&range.file, range.at, range.len).unwrap()).unwrap();
         assert!(Batch::parse(found.to_bytes()).unwrap().header().is_placeholder());
