@@ -415,6 +415,10 @@ impl Ghost {
         if expected != whole && !found.is_damaged {
             return Err(("S1", format!("{id:?}: {whole} batches of {expected} from {} to {}", found.start, found.end)));
         }
+        if found.is_damaged {
+            // Where commits are `relaxed` a loss of power may undo both the damage and the cut.
+            self.gone.extend(self.batches.iter_from(self.first_reaching(found.end)).copied());
+        }
         self.truncate(found.end);
         self.end = found.end;
         self.must_stay.clear();
