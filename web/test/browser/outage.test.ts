@@ -45,6 +45,8 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
   test('its figures are not known, and its topic has at least what the others have', async () => {
     await tab.show('topics');
     await tab.has('.topic-head tbody tr:nth-child(2)', 'not known');
+    // The page asks for topics at intervals, and may not have heard of the third record yet.
+    await tab.has('.topics tr:has([aria-current]) td', '≥\u00a03');
     expect(await tab.text('.topics tr:has([aria-current]) td')).toMatch(/^≥\s3$/);
     expect(await violations(tab)).toEqual([]);
     await tab.screenshot('leaderless-topics');
