@@ -327,6 +327,7 @@ test('what is broken is written down, goes into the file and the link, and comes
     await openSeed('1');
     await way();
     await tab.has('.lab-state', 'Seed 42');
+    await spoken('Seed 42 is open');
     await tab.click('#transport-end');
     await tab.has('.happened li', 'kill 1 for 300ms');
   }
