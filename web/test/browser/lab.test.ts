@@ -34,7 +34,8 @@ async function openSeed(seed: string): Promise<void> {
   await openLab();
   await tab.fill('[name=seed]', seed);
   await tab.driver.press('Enter');
-  await tab.has('#slider');
+  // The page is not loaded anew, so the world before this one may still be shown.
+  await tab.has('.lab-state', `Seed ${seed.normalize('NFKC').trim()}`);
 }
 
 const now = () => tab.look<string>(`return root.querySelector('#now').textContent.trim()`);
@@ -305,6 +306,7 @@ test('what is broken is written down, goes into the file and the link, and comes
   await tab.driver.press('Enter');
   await tab.has('.break .done', 'produce orders k v acks=all;heal');
 
+  const savedAt = await now();
   await tab.click('#save');
   await spoken('Journal saved');
   const file = await downloaded('ottla-seed-42.txt');
@@ -327,8 +329,8 @@ test('what is broken is written down, goes into the file and the link, and comes
     await openSeed('1');
     await way();
     await tab.has('.lab-state', 'Seed 42');
-    await spoken('Seed 42 is open');
     await tab.click('#transport-end');
+    await at(savedAt);
     await tab.has('.happened li', 'kill 1 for 300ms');
   }
 });
