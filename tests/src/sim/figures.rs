@@ -93,8 +93,7 @@ impl Figures {
         println!("marks: {}", listed(&self.marks));
         println!("marks never reached: {}", never(&self.marks, MARKS));
         if self.failed == 0 && self.worlds > 0 {
-            let bound = (3.0 / self.worlds as f64).min(1.0);
-            println!("at most {bound:.4} of all seeds fail, with 95 % certainty (3/n)");
+            println!("at most one seed in {} fails, with 95 % certainty (3/n)", (self.worlds / 3).max(1));
         }
     }
 }
