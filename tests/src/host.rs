@@ -50,6 +50,9 @@ pub use properties::{broker_config, is_inert};
 pub use serve::{Door, Listeners, Served};
 pub use transport::HostTransport;
 
+/// A cluster on a full disk lives on this. Its brokers share the disk, and each start of it writes a few hundred bytes for every partition.
+const KEPT_ROOM_ON_FILES: u32 = 1024 * 1024;
+
 /// What a broker is started with.
 #[derive(Clone, Debug)]
 pub struct Options {
@@ -209,6 +212,7 @@ impl Host {
                 (AnyStorage::Memory(storage), CpuClock::default())
             }
             StorageOption::Files(path) => {
+                dir.kept_room = KEPT_ROOM_ON_FILES;
                 let storage = FileStorage::open(&path).map_err(CannotStart::Storage)?;
                 let cpu_clock = storage.cpu_clock().clone();
                 (AnyStorage::Files(storage), cpu_clock)

@@ -191,6 +191,23 @@ fn connections_leave_descriptors_for_the_log_dir() {
 }
 
 #[test]
+fn a_full_disk_is_named_to_whoever_runs_it() {
+    let dir = tempfile::tempdir().unwrap();
+    let mut shell = Command::new("sh");
+    shell.args(["-c", "trap '' XFSZ; ulimit -f 4096; exec \"$@\"", "sh", HOST, "--port", "0", "--data"]);
+    let mut program = Program::spawn(shell.arg(dir.path()).stderr(Stdio::piped()));
+    let mut client = program.connect();
+    create(&mut client);
+    let request = frames::produce(2, -1, "topic", 0, &frames::batch(1, &[&vec![7; 500_000]]));
+    let mut errors = (0..20).map(|_| frames::produced(client.ask(&request).unwrap()).error);
+    assert_eq!(errors.find(|error| *error != 0), Some(56), "KAFKA_STORAGE_ERROR");
+    let stderr = program.stderr().unwrap();
+    drop(program);
+    let said = std::io::read_to_string(stderr).unwrap();
+    assert!(said.starts_with(&format!("the log dir {} is full", dir.path().display())), "{said}");
+}
+
+#[test]
 fn it_goes_on_when_nobody_listens_any_more() {
     let mut child =
         command(&["--port", "0"]).stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();

@@ -4,16 +4,19 @@
 //! the order of the calls, the other reads. Their queues are as long as the machine has work in flight: one commit per
 //! log dir, and its loads.
 
+mod complaints;
 mod handles;
 mod reader;
 mod syncs;
 mod writer;
 
 use std::{
-    fs, io,
+    fs,
+    io::{self, Write},
     path::{Path, PathBuf},
     sync::mpsc,
     thread::JoinHandle,
+    time::Instant,
 };
 
 use bytes::Bytes;
@@ -29,7 +32,7 @@ use rustix::{
     io::Errno,
 };
 
-use self::{reader::Reader, syncs::Syncs, writer::Writer};
+use self::{complaints::Complaints, reader::Reader, syncs::Syncs, writer::Writer};
 use crate::cpu::CpuClock;
 
 /// Held for as long as a host has the directory open. Its content means nothing.
@@ -111,9 +114,14 @@ impl FileStorage {
         let cpu_clock = CpuClock::default();
         let mut writer = Writer::new(open_root()?, Syncs { cpu_clock: cpu_clock.clone() });
         let reader = Reader::new(open_root()?);
+        let mut complaints = Complaints::of(dir.to_owned());
         Ok(Self {
             writer: Worker::start("ottla-writer", &cpu_clock, move |WriteJob { ops, sync, done }| {
-                answer(done, writer.commit(ops, sync));
+                let result = writer.commit(ops, sync);
+                if let Some(line) = result.as_ref().err().and_then(|why| complaints.on_failed(Instant::now(), why)) {
+                    let _ = writeln!(io::stderr(), "{line}");
+                }
+                answer(done, result);
             })
             .map_err(words)?,
             reader: Worker::start("ottla-reader", &cpu_clock, move |job| match job {

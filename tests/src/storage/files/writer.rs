@@ -4,10 +4,7 @@
 //! first, which can be taken back: appends, and documents under a name of ours. What cannot be waits until that is over. Nobody
 //! sees the difference: an append waits for all that is about its file, and a crash leaves files independent of each other.
 
-use std::{
-    collections::BTreeSet,
-    io::{IoSlice, Write},
-};
+use std::{collections::BTreeSet, io::IoSlice};
 
 use bytes::Bytes;
 use ottla_core::effect::{FileName, Frame, Outcome, StorageError, StorageErrorKind, WriteOp};
@@ -365,8 +362,6 @@ impl Writer {
     }
 
     fn enter_broken(&mut self, why: StorageError) -> StorageError {
-        // Clients are told no more than KAFKA_STORAGE_ERROR.
-        let _ = writeln!(std::io::stderr(), "a log dir is offline until its broker starts again: {}", why.detail);
         self.broken = Some(why.detail.clone());
         self.handles.close_all();
         StorageError { outcome: Outcome::Unknown, ..why }
