@@ -42,6 +42,7 @@ pub(super) struct QuorumGhost {
     /// Of all time.
     leaders: SortedMap<LeaderEpoch, BrokerId>,
     highest: LeaderEpoch,
+    highest_durable: LeaderEpoch,
     /// As they were first committed, from offset 0.
     committed: Runs<ghost::Kept>,
     committed_end: Offset,
@@ -96,8 +97,10 @@ impl QuorumGhost {
         if before == Some(found) {
             return Ok(());
         }
+        self.highest_durable = self.highest_durable.max(found.durable.epoch);
         if let Some(before) = before {
             found.check_after(&before)?;
+            self.check_hearsay(server.id, before, found)?;
             self.check_candidate(server, before, found)?;
         }
         self.check_snapshot(cluster, found)?;
@@ -131,6 +134,16 @@ impl QuorumGhost {
         }
         match self.calm_at.is_some_and(|calm| now > calm) {
             true => Err(("L1", format!("{id} enters epoch {} after {first}, long after all was healed", found.epoch))),
+            false => Ok(()),
+        }
+    }
+
+    /// Q5: who enters an epoch without beginning it was told of it, so it is durable somewhere.
+    fn check_hearsay(&self, id: BrokerId, before: Seen, found: Seen) -> Checked {
+        let enters = found.life == before.life && found.is_member && found.epoch > before.epoch;
+        let begins = found.role == "candidate" || before.role == "resigned";
+        match enters && !begins && found.epoch > self.highest_durable {
+            true => Err(("Q5", format!("{id} has heard of epoch {}, which is durable nowhere", found.epoch))),
             false => Ok(()),
         }
     }

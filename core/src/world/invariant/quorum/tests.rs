@@ -65,3 +65,15 @@ fn only_who_stands_or_resigns_begins_an_epoch() {
     assert_eq!(enter(late, "follower", 5), None);
     assert_eq!(enter(late, "candidate", 6), Some("L1"));
 }
+
+#[test]
+fn nobody_hears_of_an_epoch_that_is_durable_nowhere() {
+    let ghost = QuorumGhost { highest_durable: 5, ..QuorumGhost::default() };
+    let enter = |was, role, epoch| {
+        code(ghost.check_hearsay(BrokerId(1), Seen { role: was, ..seen(4) }, Seen { role, epoch, ..seen(4) }))
+    };
+    assert_eq!(enter("follower", "unattached", 5), None);
+    assert_eq!(enter("follower", "unattached", 6), Some("Q5"));
+    assert_eq!(enter("prospective", "candidate", 6), None);
+    assert_eq!(enter("resigned", "unattached", 6), None);
+}

@@ -72,7 +72,7 @@ export const codesEn = {
   'invariant.Q2': 'Logs that share an offset and epoch agree on everything before it.',
   'invariant.Q3': 'A new leader has everything that was committed.',
   'invariant.Q4': 'What was committed is durable on at least one live voter.',
-  'invariant.Q5': 'Epochs only rise, on disk and in memory; a vote is synced before it is told.',
+  'invariant.Q5': 'Epochs only rise, on disk and in memory; an epoch or a vote is synced before it is told.',
   'invariant.Q6': 'Nothing below the HW is truncated.',
   'invariant.Q7': 'The HW is told only once a record of the leader’s own epoch is committed.',
   'invariant.Q9': 'Images at the same offset are equal everywhere, whether replayed or loaded from a snapshot.',
