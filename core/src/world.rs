@@ -102,6 +102,8 @@ pub struct World {
     invariants: Invariants,
     /// Whole requests that had reached a broker when everything was healed.
     messages_at_heal: Option<u64>,
+    /// And records that had been acknowledged.
+    records_at_heal: Option<u64>,
     /// When the operator looks next, with whatever step comes then.
     operator_at: Instant,
     /// Inputs taken by machines so far.
@@ -128,6 +130,7 @@ impl World {
             phase: Phase::Faults,
             now: Instant(0),
             messages_at_heal: None,
+            records_at_heal: None,
             operator_at: Instant(0),
             steps: 0,
             rng,
@@ -194,6 +197,11 @@ impl World {
         let Swarm { messages, duration, work, .. } = self.swarm();
         let due = u128::from(*messages) * duration.as_micros() / MINUTE.as_micros();
         if work.is_empty() { 0 } else { due as u64 }
+    }
+
+    /// Records that were acknowledged while faults happened. A world without any had none to lose, however many messages it saw.
+    pub fn records_under_faults(&self) -> u64 {
+        self.records_at_heal.unwrap_or(self.history.records_acknowledged)
     }
 
     pub fn violation(&self) -> Option<&Violation> {
@@ -377,6 +385,7 @@ impl World {
             self.is_heal_due = true;
             return;
         }
+        self.records_at_heal = Some(self.history.records_acknowledged);
         self.messages_at_heal = Some(self.messages());
         self.phase = Phase::Healing;
         self.invariants.on_healed(self.now);

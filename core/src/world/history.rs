@@ -81,6 +81,8 @@ pub struct Anomaly {
 #[derive(Clone, Debug, Default)]
 pub struct History {
     recorded: Runs<Arc<Recorded>>,
+    /// Of all time, also by a cluster that is gone.
+    pub(super) records_acknowledged: u64,
     transfers: Runs<Arc<Transfer>>,
     /// Values that were given to those who read what is committed, and when.
     committed_reads: Runs<(Instant, Key, u64)>,
@@ -96,6 +98,9 @@ pub struct History {
 
 impl History {
     pub fn push(&mut self, recorded: Recorded) {
+        if let Operation::Send { values, outcome: Outcome::Acknowledged(_), .. } = &recorded.operation {
+            self.records_acknowledged += values.len() as u64;
+        }
         self.recorded.push(Arc::new(recorded));
     }
 
@@ -139,7 +144,8 @@ impl History {
     /// What is damaged on another disk stays so: then `is_whole` is false.
     pub(super) fn begin_anew(&mut self, is_whole: bool) {
         let forgotten = if is_whole { SortedSet::new() } else { std::mem::take(&mut self.forgotten) };
-        let before = std::mem::replace(self, Self { forgotten, ..Self::default() });
+        let records_acknowledged = self.records_acknowledged;
+        let before = std::mem::replace(self, Self { forgotten, records_acknowledged, ..Self::default() });
         // A coordinator on another disk may still know up to where a group has read.
         for transfer in before.transfers().filter(|transfer| transfer.end != TransferEnd::Aborted) {
             self.push_transfer(Transfer { values: Vec::new(), end: TransferEnd::Unknown, ..transfer.clone() });

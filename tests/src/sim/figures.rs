@@ -14,6 +14,8 @@ pub struct Figures {
     messages: u64,
     /// Of any world while faults happened, and that world's seed.
     fewest_messages: Option<(u64, u64)>,
+    /// Acknowledged while faults happened, in each world whose visitors send by themselves.
+    records: Vec<u64>,
     simulated: Duration,
     faults: BTreeMap<&'static str, u64>,
     marks: BTreeMap<&'static str, u64>,
@@ -37,6 +39,7 @@ impl Figures {
             steps: world.steps(),
             messages: world.messages(),
             fewest_messages: Some((world.messages_under_faults(), world.swarm().seed)).filter(|_| !has_failed),
+            records: Vec::from_iter(world.swarm().work.contains(&"send").then(|| world.records_under_faults())),
             simulated: Duration::from_micros(world.now().0),
             faults: counted(&world.invariants().faults),
             marks: counted(&world.invariants().marks),
@@ -49,6 +52,7 @@ impl Figures {
         self.steps += other.steps;
         self.messages += other.messages;
         self.fewest_messages = self.fewest_messages.into_iter().chain(other.fewest_messages).min();
+        self.records.extend(other.records);
         self.simulated += other.simulated;
         self.failed += other.failed;
         self.successions.extend(other.successions);
@@ -75,6 +79,11 @@ impl Figures {
         );
         if let Some((messages, seed)) = self.fewest_messages {
             println!("fewest client messages under faults: {messages}, of seed {seed}");
+        }
+        self.records.sort_unstable();
+        if let Some(median) = self.records.get(self.records.len() / 2) {
+            let (empty, worlds) = (self.records.partition_point(|records| *records == 0), self.records.len());
+            println!("records acknowledged under faults: {median} (median); none in {empty} of {worlds} worlds");
         }
         self.successions.sort_unstable();
         if let (Some((median, _)), Some((worst, seed))) =
