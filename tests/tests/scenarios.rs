@@ -52,7 +52,7 @@ fn what_failed_once_fails_no_more() {
 /// A storm that never gets to what only storms do says nothing of it.
 #[test]
 fn storms_get_to_what_no_other_world_does() {
-    let storms = stories::load(stories::STORMS).unwrap();
+    let storms = stories::load("storms").unwrap();
     let mut missing = match Effort::asked() {
         Effort::Fast => Vec::new(),
         _ => vec!["an unclean election", "voters changed"],
@@ -66,4 +66,17 @@ fn storms_get_to_what_no_other_world_does() {
         }
     }
     panic!("no storm came to {missing:?}");
+}
+
+/// A world in which nothing was acknowledged keeps every promise. Of storms, eight in twenty are such.
+#[test]
+fn squalls_have_records_to_lose() {
+    let squalls = stories::load("squalls").unwrap();
+    let seeds = if Effort::asked() == Effort::Fast { 3 } else { 20 };
+    let empty = Vec::from_iter((1..=seeds).filter(|seed| {
+        let outcome = Outcome::of(squalls.with_seed(*seed));
+        assert_eq!(outcome.failure, None, "cargo sim -- --scenario squalls --start {seed}");
+        outcome.world.records_under_faults() == 0
+    }));
+    assert!(empty.len() <= 2, "nothing was acknowledged with the seeds {empty:?}");
 }

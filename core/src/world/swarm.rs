@@ -95,6 +95,9 @@ pub struct Swarm {
     pub replicas: i16,
     /// Mean time between two faults.
     pub fault_every: Duration,
+    /// No fault begins for so long, then they do for as long, and so on: a cluster that never recovers takes nothing that it could
+    /// lose. Zero: they never cease.
+    pub lull: Duration,
     /// Which kinds happen in this world.
     pub faults: Vec<&'static str>,
     /// K6: brokers' clocks differ from the beginning, and drift.
@@ -212,6 +215,7 @@ impl Swarm {
             partitions: 1,
             replicas: 1,
             fault_every: Duration::from_secs(5),
+            lull: Duration::ZERO,
             faults: Vec::new(),
             clocks_are_wrong: false,
             request_timeout: span(2_000_000),
@@ -275,6 +279,7 @@ impl Swarm {
             partitions: 1 + rng.below(3) as i32,
             replicas: 1,
             fault_every: Duration::from_millis(1_000 + rng.below(15_000)),
+            lull: Duration::ZERO,
             clocks_are_wrong: faults.contains(&"K6"),
             faults,
             // Short: a world's minute must hold many of them.

@@ -7,10 +7,8 @@ use std::{
 
 use ottla_core::world::scenario::Scenario;
 
-use super::storm;
+use super::storm::{self, Weather};
 
-/// No file has this name: each seed draws a text of its own.
-pub const STORMS: &str = "storms";
 /// It fails, always: whoever does not notice tests nothing.
 pub const CANARY: &str = "canary";
 
@@ -21,18 +19,23 @@ fn folder() -> PathBuf {
 /// A text, which other seeds make other worlds of.
 #[derive(Clone, Debug)]
 pub struct Story {
-    /// `None`: a storm's.
-    text: Option<String>,
+    text: Text,
     /// As it is written.
     pub scenario: Scenario,
+}
+
+#[derive(Clone, Debug)]
+enum Text {
+    Written(String),
+    Drawn(Weather),
 }
 
 impl Story {
     /// With another randomness; if it says a seed, all that it does not say is drawn anew.
     pub fn with_seed(&self, seed: u64) -> Scenario {
         match &self.text {
-            Some(text) => Scenario::parse_with_seed(text, seed).unwrap_or_else(|_| self.scenario.clone()),
-            None => storm::of_seed(seed),
+            Text::Written(text) => Scenario::parse_with_seed(text, seed).unwrap_or_else(|_| self.scenario.clone()),
+            Text::Drawn(weather) => storm::of_seed(*weather, seed),
         }
     }
 }
@@ -41,7 +44,7 @@ impl Story {
 pub fn names() -> Vec<String> {
     let entries = fs::read_dir(folder()).into_iter().flatten().filter_map(Result::ok);
     let names = entries.filter_map(|entry| Some(entry.file_name().to_str()?.strip_suffix(".txt")?.to_owned()));
-    let mut names: Vec<String> = names.chain([STORMS.to_owned()]).collect();
+    let mut names: Vec<String> = names.chain(Weather::ALL.map(|weather| weather.name().to_owned())).collect();
     names.sort();
     names
 }
@@ -51,8 +54,8 @@ pub fn names() -> Vec<String> {
 /// # Errors
 /// One line: there is no such story, or what is wrong with it.
 pub fn load(name: &str) -> Result<Story, String> {
-    if name == STORMS {
-        return Ok(Story { text: None, scenario: storm::of_seed(1) });
+    if let Some(weather) = Weather::ALL.into_iter().find(|weather| weather.name() == name) {
+        return Ok(Story { text: Text::Drawn(weather), scenario: storm::of_seed(weather, 1) });
     }
     let is_name = names().iter().any(|known| known == name);
     let path = if is_name { folder().join(format!("{name}.txt")) } else { PathBuf::from(name) };
@@ -61,7 +64,7 @@ pub fn load(name: &str) -> Result<Story, String> {
     }
     let text = text_of(&path)?;
     let scenario = parse(&path, &text)?;
-    Ok(Story { text: Some(text), scenario })
+    Ok(Story { text: Text::Written(text), scenario })
 }
 
 /// # Errors

@@ -15,8 +15,28 @@ use ottla_core::{
 
 const RACK_AWARE: &str = "org.apache.kafka.common.replica.RackAwareReplicaSelector";
 
-pub fn of_seed(seed: u64) -> Scenario {
-    let mut storm = Storm { seed, text: format!("ottla 1\nseed {seed}\nmessages.per.minute 0\n") };
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Weather {
+    /// Faults never cease, from the first moment on. That tries how a cluster finds together; two in five never take a record.
+    Storms,
+    /// With a lull before and between them, in which a cluster takes records that it can lose.
+    Squalls,
+}
+
+impl Weather {
+    pub const ALL: [Self; 2] = [Self::Storms, Self::Squalls];
+
+    /// As a scenario. No file has it: each seed draws a text of its own.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Storms => "storms",
+            Self::Squalls => "squalls",
+        }
+    }
+}
+
+pub fn of_seed(weather: Weather, seed: u64) -> Scenario {
+    let mut storm = Storm { weather, seed, text: format!("ottla 1\nseed {seed}\nmessages.per.minute 0\n") };
     storm.pace();
     storm.faults();
     storm.visitors();
@@ -29,13 +49,20 @@ pub fn of_seed(seed: u64) -> Scenario {
 
 /// Each choice has a stream of its own, by its name: one more leaves the others of a kept seed as they were.
 struct Storm {
+    weather: Weather,
     seed: u64,
     text: String,
 }
 
 impl Storm {
     fn pace(&mut self) {
-        self.draw("duration", &["8s", "12s", "20s"]);
+        let times: &[_] = match self.weather {
+            Weather::Storms => &[("0s", "8s"), ("0s", "12s"), ("0s", "20s")],
+            Weather::Squalls => &[("3s", "20s"), ("4s", "18s"), ("6s", "14s"), ("6s", "26s")],
+        };
+        let (lull, duration) = self.one_of("duration", times);
+        self.say("fault.lull", lull);
+        self.say("duration", duration);
         self.draw("fault.every", &["300ms", "600ms", "1200ms", "2500ms"]);
         self.draw("latency", &["50us..5ms", "1ms..50ms", "1ms..50ms"]);
         self.draw("storage.time", &["50us..3ms", "1ms..20ms", "1ms..60ms", "1ms..100ms"]);
@@ -57,12 +84,14 @@ impl Storm {
     }
 
     fn visitors(&mut self) {
-        self.draw("visitors", &[1, 1, 2, 3]);
         let more = ["churn", "administer", "call", "reassign"].into_iter().filter(|work| !self.one_in(3, work));
         let rare = self.one_in(3, "operate").then_some("operate");
         let work: Vec<&str> = ["send", "poll"].into_iter().chain(more).chain(rare).collect();
         self.say("work", work.join(" "));
         let (movers, members) = (self.draw("movers", &[0, 0, 0, 1, 2, 3]), self.draw("members", &[0, 0, 0, 1, 2, 3]));
+        // A mover does none of that work: it takes one more for partitions to be moved and records deleted under transactions.
+        let least = if self.weather == Weather::Squalls { members.max(movers + 1) } else { 1 };
+        self.say("visitors", self.one_of("visitors", &[1, 1, 2, 3]).max(least));
         if members > 1 {
             self.rarely(3, "migrants", &[1, 2]);
         }

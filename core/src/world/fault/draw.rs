@@ -37,14 +37,20 @@ const STREAM: u64 = 0xfa_0175;
 pub(in crate::world) fn draw(swarm: &Swarm) -> Vec<(Instant, Fault)> {
     let mut drawing = Drawing { swarm, rng: Rng::new(swarm.seed ^ STREAM), spared: 0, drawn: Vec::new() };
     let (end, every) = (swarm.duration.saturating_sub(QUIET_END), swarm.fault_every.as_micros() as u64);
-    let mut at = Instant(every / 2);
+    let mut at = after_lull(Instant(every / 2), swarm.lull);
     while at < Instant(0) + end && !swarm.faults.is_empty() && drawing.drawn.len() < DRAWN_MAX {
         let code = drawing.rng.one_of(&swarm.faults);
         drawing.fault(at, code);
-        at = at + Duration::from_micros(every / 2 + drawing.rng.below(every + 1));
+        at = after_lull(at + Duration::from_micros(every / 2 + drawing.rng.below(every + 1)), swarm.lull);
     }
     drawing.raise_versions(end);
     drawing.drawn
+}
+
+/// What would begin in a lull is put off by one.
+fn after_lull(at: Instant, lull: Duration) -> Instant {
+    let is_in_lull = at.0.checked_div(lull.as_micros() as u64).is_some_and(|turn| turn.is_multiple_of(2));
+    if is_in_lull { at + lull } else { at }
 }
 
 struct Drawing<'a> {

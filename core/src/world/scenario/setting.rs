@@ -112,6 +112,7 @@ const SETTINGS: &[Setting] = &[
     Setting { name: "row", print: |swarm| row_word(swarm.row).to_owned(), set: set_row },
     setting!(words "faults", FAULTS, faults),
     setting!(time "fault.every", MILLI, fault_every),
+    setting!(time "fault.lull", Duration::ZERO, lull),
     setting!(words "work", WORK, work),
     Setting { name: "beat", print: |swarm| print_micros(swarm.beat), set: set_beat },
     setting!(number "messages.per.minute", u64, 1_000_000, messages),

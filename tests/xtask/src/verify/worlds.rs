@@ -12,8 +12,8 @@ const FULL: u64 = 2_000;
 const SCENARIOS: [&str; 7] =
     ["quorum", "replication", "groups", "migration", "transactions", "compaction", "tombstones"];
 const OF_EACH_SCENARIO: u64 = 200;
-/// Each takes a core a fifth of a second.
-const STORMS_FULL: u64 = 3_000;
+/// Of either kind. Each takes a core a fifth of a second.
+const STORMS_FULL: u64 = 1_500;
 /// Where there is no commit to go by.
 const START: u64 = 1_000;
 
@@ -31,7 +31,8 @@ pub fn of_this_commit(effort: Effort) -> Vec<Command> {
         return vec![build, sweep(PLAIN, &[])];
     }
     let scenarios = SCENARIOS.map(|name| sweep(OF_EACH_SCENARIO, &["--scenario", name]));
-    [build, sweep(FULL, &[]), sweep(STORMS_FULL, &["--scenario", "storms"])].into_iter().chain(scenarios).collect()
+    let storms = ["storms", "squalls"].map(|name| sweep(STORMS_FULL, &["--scenario", name]));
+    [build, sweep(FULL, &[])].into_iter().chain(storms).chain(scenarios).collect()
 }
 
 /// Writes down what worlds come to natively, for the tests that run the same ones as wasm.
