@@ -6,6 +6,8 @@ mod misfortune;
 mod storage;
 mod traffic;
 
+use std::time::Duration;
+
 use self::storage::REOPEN_AFTER;
 use super::{
     Phase, World,
@@ -23,6 +25,9 @@ use crate::{
     ids::DialId,
     machine::Machine,
 };
+
+/// Between two segments that get smaller. Before a log's first one the cleaner reads all that is dirty, a segment at a time.
+const CLEANER_PATIENCE: Duration = Duration::from_secs(60);
 
 impl World {
     pub(super) fn happen(&mut self, occurrence: Occurrence) {
@@ -56,7 +61,7 @@ impl World {
             Occurrence::Heal => self.heal(),
             // A log of hundreds of small segments takes as many Fetches, and as many steps of compaction.
             Occurrence::Deadline
-                if self.now.since(self.invariants.shrunk_at) < READ_PATIENCE
+                if self.now.since(self.invariants.shrunk_at) < CLEANER_PATIENCE
                     || self.phase == Phase::Reading
                         && self.visitors.iter().any(|visitor| visitor.is_reading_on(self.now)) =>
             {

@@ -313,9 +313,9 @@ impl Ghost {
             self.latest.remove(&producer);
             let mut of_producer = self.batches.iter().rev().filter(|kept| kept.producer == producer);
             let last = of_producer.next();
-            // As in `push`: a marker counts where it begins an epoch.
+            // As in `push`: a marker counts where it is seen to begin an epoch. Before KIP-890 most do not.
             let sent = last.into_iter().chain(of_producer).find(|kept| kept.sequence >= 0);
-            let is_beginning = |last: &&Kept| sent.is_none_or(|sent| sent.producer_epoch < last.producer_epoch);
+            let is_beginning = |last: &&Kept| sent.is_some_and(|sent| sent.producer_epoch < last.producer_epoch);
             if let Some(before) = last.filter(is_beginning).or(sent).filter(|_| producer >= 0) {
                 self.latest.insert(producer, before.base);
             }

@@ -1,7 +1,8 @@
 //! Partitions that nobody may lead though every broker is there. They wait for an operator who says that whoever is left will do.
 //!
-//! Kafka comes to that in two ways: all who had everything may have lost it (`losses.rs`), or somebody has changed
-//! `min.insync.replicas` while nobody was in sync (`eligible.rs`). A world's operator acts on these, and on no other.
+//! Kafka comes to that in three ways: all who had everything may have lost it (`losses.rs`), somebody has changed
+//! `min.insync.replicas` while nobody was in sync (`eligible.rs`), or eligible replicas were turned off and the last one in sync has lost
+//! its disk. A world's operator acts on these, and on no other.
 
 use super::{Invariants, in_sync, quorum};
 use crate::{ids::PartitionIndex, time::Instant, world::server::Server};
@@ -21,7 +22,10 @@ impl Invariants {
             if decided.leader.is_some() || !in_sync::is_stranded(image, decided) || !is_everybody_there() {
                 continue;
             }
-            if self.replication.must_keep(id) && !self.quorum.eligibility.has_left_nobody(image, id) {
+            let (eligibility, losses) = (&self.quorum.eligibility, &self.replication.losses);
+            let is_last_suspect = matches!(decided.in_sync[..], [last] if losses.is_suspect(id, last.0 as u32 - 1));
+            let is_excused = eligibility.has_left_nobody(image, id) || eligibility.were_turned_off && is_last_suspect;
+            if self.replication.must_keep(id) && !is_excused {
                 self.violated(now, "L2", format!("{id:?}: nobody may lead, and nothing was lost: {decided:?}"));
             }
             self.replication.losses.expose(id);
