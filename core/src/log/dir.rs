@@ -229,6 +229,13 @@ impl LogDir {
         self.garbage.extend(files);
     }
 
+    /// What is retired goes before anything that is queued from here on. Else it may wait for much of that.
+    pub(super) fn queue_retired(&mut self) {
+        if !self.garbage.is_empty() {
+            self.queue_own_work();
+        }
+    }
+
     /// Issues the gathered commit unless one is in flight. Called once at the end of every turn.
     pub fn issue(&mut self, turn: &mut Turn<'_>) {
         if self.in_flight.is_some() || matches!(self.state, DirState::Offline(_)) {

@@ -102,6 +102,8 @@ impl Log {
 
     /// There are none.
     fn write_indexes(&mut self, dir: &mut LogDir, segments: Vec<Arc<Segment>>) {
+        // With a time index a file is taken to end where the next one begins: none may be left that lies within it.
+        dir.queue_retired();
         let (mut ops, mut names) = (Vec::new(), Vec::new());
         // Retention may have let go of some meanwhile.
         for segment in segments.iter().filter(|segment| self.has_segments(std::slice::from_ref(segment))) {

@@ -2,6 +2,7 @@
 
 mod broker;
 mod holes;
+mod merging;
 
 use std::time::Duration;
 
