@@ -94,8 +94,13 @@ impl Draft<'_> {
                 retargeted(edit, replicas)
             }
         };
-        self.check_batch(1)?;
+        let is_leaderless = edit.current().leader.is_none();
+        self.check_batch(1 + usize::from(is_leaderless))?;
         self.carry_out(edit);
+        // L2: the last disk that it waited for may be no replica's any more.
+        if is_leaderless {
+            self.move_if_all_lost(id);
+        }
         Ok(())
     }
 }

@@ -128,6 +128,21 @@ fn a_replica_on_a_new_disk_leads_when_the_move_to_it_is_done() {
 }
 
 #[test]
+fn an_empty_disk_leads_once_the_move_away_from_it_is_taken_back() {
+    let mut cluster = Cluster::of(2);
+    let topic = cluster.assigned("t", &[&[1]]);
+    let (name, kind) = ("eligible.leader.replicas.version".into(), Some(UpgradeKind::SafeDowngrade));
+    let decision = cluster.controller.update_features(&[FeatureUpdate { name, level: 0, kind }], false);
+    cluster.carry_out(decision).1.unwrap();
+    reassign(&mut cluster, Some(&[2])).unwrap();
+    cluster.fence(1);
+    cluster.renew_disk(1);
+    assert_eq!(cluster.state(topic, 0).0, None, "2 may have records");
+    reassign(&mut cluster, None).unwrap();
+    assert_eq!(cluster.state(topic, 0).0, Some(1));
+}
+
+#[test]
 fn who_led_last_does_not_lead_once_it_is_no_replica() {
     let mut cluster = Cluster::of(3);
     let topic = cluster.assigned("t", &[&[1]]);
