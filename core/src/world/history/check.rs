@@ -152,7 +152,7 @@ impl History {
                     }
                     Outcome::Acknowledged(base) => {
                         let offset = base + place;
-                        let is_elsewhere = at.iter().any(|at| !was_unknown(*key, *at, offset));
+                        let is_elsewhere = at.iter().any(|at| !was_unknown(*key, offset.min(*at), offset.max(*at)));
                         if *is_once && is_elsewhere && !at.contains(&offset) {
                             anomaly("offset-rewrite", format!("{value} was acknowledged at {offset} and is at {at:?}"));
                         }

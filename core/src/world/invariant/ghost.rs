@@ -101,6 +101,8 @@ pub(super) struct Ghost {
     batches: Runs<Kept>,
     /// Of each producer, the offset of its last batch.
     latest: SortedMap<ProducerId, Offset>,
+    /// How far the log was compacted when batches of a producer were last cut off.
+    compacted_at_cut: Offset,
     /// The furthest that the log's start was ever moved.
     start: Offset,
     end: Offset,
@@ -222,6 +224,10 @@ impl Ghost {
         self.end
     }
 
+    pub fn compacted_at_cut(&self) -> Offset {
+        self.compacted_at_cut
+    }
+
     /// What readers may see, as was last announced.
     pub fn high_watermark(&self) -> Offset {
         self.high_watermark
@@ -309,6 +315,9 @@ impl Ghost {
         let end = self.first_reaching(to);
         let gone: SortedSet<ProducerId> = self.batches.iter_from(end).map(|kept| kept.producer).collect();
         self.batches.truncate(end);
+        if gone.iter().any(|producer| *producer >= 0) {
+            self.compacted_at_cut = self.compacted_to;
+        }
         for producer in gone {
             self.latest.remove(&producer);
             let mut of_producer = self.batches.iter().rev().filter(|kept| kept.producer == producer);

@@ -268,8 +268,10 @@ impl Invariants {
                 // Clocks drift.
                 let may_expire =
                     self.faults.contains_key("K6") || now.since(Instant(0)) * 2 >= log.producers().expiration();
-                let excuses =
-                    producers::Excuses { may_expire, has_lost: self.replication.losses.has_lost(|lost| lost == id) };
+                let has_lost = self.replication.losses.has_lost(|lost| lost == id);
+                let compacted_at_cut =
+                    self.ghosts.get(&(index_of(server), id)).map_or(0, |ghost| ghost.compacted_at_cut());
+                let excuses = producers::Excuses { may_expire, has_lost, compacted_at_cut };
                 let result = result.and_then(|()| producers::check(server, id, log, excuses));
                 self.expect(now, result);
             }

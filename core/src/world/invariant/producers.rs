@@ -26,6 +26,8 @@ pub(super) struct Excuses {
     pub may_expire: bool,
     /// Committed batches were cut off. The cleaner may have dropped, for their sake, the one that is a producer's last again.
     pub has_lost: bool,
+    /// Below this it may have done so for batches that were never committed, as Kafka's does (`lastRecordsOfActiveProducers`).
+    pub compacted_at_cut: Offset,
 }
 
 pub(super) fn check(server: &Server, id: TopicPartition, log: &Log, excuses: Excuses) -> Checked {
@@ -53,8 +55,8 @@ pub(super) fn check(server: &Server, id: TopicPartition, log: &Log, excuses: Exc
         let entry = log.producers().get(*producer);
         let last_offset = entry.and_then(|entry| Some(entry.batches.back()?.last_offset));
         let is_open = entry.is_some_and(|entry| entry.transaction_start.is_some());
-        let is_excused =
-            entry.is_none() && excuses.may_expire || last_offset > replayed.last_offset && excuses.has_lost;
+        let may_be_dropped = excuses.has_lost || last_offset < Some(excuses.compacted_at_cut);
+        let is_excused = entry.is_none() && excuses.may_expire || last_offset > replayed.last_offset && may_be_dropped;
         if replayed.last_offset.is_some_and(|last| Some(last) != last_offset) && !is_excused
             || replayed.open.is_some() && !is_open
         {

@@ -189,7 +189,7 @@ impl QuorumGhost {
         }
     }
 
-    /// Q1: at most one leader per epoch. Q3: a new leader has everything that was committed.
+    /// Q1: at most one leader per epoch. Q3: a new leader has everything that was committed in earlier epochs.
     fn check_leader(&mut self, server: &Server, cluster: &Cluster, found: Seen) -> Checked {
         if !found.is_leader {
             return Ok(());
@@ -210,6 +210,10 @@ impl QuorumGhost {
         };
         if !found.is_majority(has_voted) {
             return Err(("Q5", format!("{id} leads epoch {} with too few votes that are durable", found.epoch)));
+        }
+        // A vote that comes late makes a leader of an epoch that is over, whom nobody follows.
+        if self.committed.last().is_some_and(|last| last.epoch() > found.epoch) {
+            return Ok(());
         }
         if found.end < self.committed_end {
             let (end, committed) = (found.end, self.committed_end);
