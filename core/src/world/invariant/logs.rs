@@ -251,7 +251,7 @@ impl Invariants {
             }
             self.expect(now, result);
             if let Some(log) = log.filter(|_| !is_damaged) {
-                let result = files::check(server, id, log);
+                let result = self.check_log(now, server, log);
                 self.expect(now, result);
             }
         }
@@ -264,18 +264,23 @@ impl Invariants {
             let (log, id) = (partition.log(), partition.id());
             let is_damaged = self.damage.is_in(server, log.directory());
             if log.committed_end() == log.log_end_offset() && topics.dir.is_idle() && !is_damaged {
-                let result = log_of(server, id, is_damaged).and_then(|_| files::check(server, id, log));
-                // Clocks drift.
-                let may_expire =
-                    self.faults.contains_key("K6") || now.since(Instant(0)) * 2 >= log.producers().expiration();
-                let has_lost = self.replication.losses.has_lost(|lost| lost == id);
-                let compacted_at_cut =
-                    self.ghosts.get(&(index_of(server), id)).map_or(0, |ghost| ghost.compacted_at_cut());
-                let excuses = producers::Excuses { may_expire, has_lost, compacted_at_cut };
-                let result = result.and_then(|()| producers::check(server, id, log, excuses));
+                let result = log_of(server, id, is_damaged).and_then(|_| self.check_log(now, server, log));
                 self.expect(now, result);
             }
         }
+    }
+
+    /// Its indexes and its producers are what its batches say. Not only in the end: by then most producers have written again.
+    fn check_log(&self, now: Instant, server: &Server, log: &Log) -> Checked {
+        let id = log.id();
+        files::check(server, id, log)?;
+        let excuses = producers::Excuses {
+            // Clocks drift.
+            may_expire: self.faults.contains_key("K6") || now.since(Instant(0)) * 2 >= log.producers().expiration(),
+            has_lost: self.replication.losses.has_lost(|lost| lost == id),
+            compacted_at_cut: self.ghosts.get(&(index_of(server), id)).map_or(0, |ghost| ghost.compacted_at_cut()),
+        };
+        producers::check(server, id, log, excuses)
     }
 }
 
