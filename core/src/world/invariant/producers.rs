@@ -55,6 +55,9 @@ pub(super) fn check(server: &Server, id: TopicPartition, log: &Log, excuses: Exc
         let entry = log.producers().get(*producer);
         let last_offset = entry.and_then(|entry| Some(entry.batches.back()?.last_offset));
         let is_open = entry.is_some_and(|entry| entry.transaction_start.is_some());
+        if is_open && replayed.last_offset.is_none() && !excuses.has_lost {
+            return wrong("T7", format!("the last of producer {producer} is a marker, and it is known as {entry:?}"));
+        }
         let may_be_dropped = excuses.has_lost || last_offset < Some(excuses.compacted_at_cut);
         let is_excused = entry.is_none() && excuses.may_expire || last_offset > replayed.last_offset && may_be_dropped;
         if replayed.last_offset.is_some_and(|last| Some(last) != last_offset) && !is_excused
