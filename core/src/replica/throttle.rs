@@ -40,9 +40,9 @@ impl Throttle {
 
     /// Until when nothing more may go. `None`: something may.
     pub fn closed_until(&self, now: Instant, rate: u64) -> Option<Instant> {
-        let owed = self.owed(now, rate);
-        let micros = u128::from(owed) * 1_000_000 / u128::from(rate.max(1));
-        (owed > 0).then(|| now + Duration::from_micros(u64::try_from(micros).unwrap_or(u64::MAX).clamp(1, DAY_MICROS)))
+        let micros = u128::from(self.owed(now, rate)) * 1_000_000 / u128::from(rate.max(1));
+        // P2: rounded down, or without any rate the second of two Fetches in one moment would wait its time out.
+        (micros > 0).then(|| now + Duration::from_micros(u64::try_from(micros).unwrap_or(u64::MAX).min(DAY_MICROS)))
     }
 
     fn owed(&self, now: Instant, rate: u64) -> u64 {
@@ -102,7 +102,6 @@ mod tests {
         throttle.note(at(60_000), 1_000, 1_000);
         assert_eq!(throttle.closed_until(at(60_000), 1_000), Some(at(61_000)));
         assert!(throttle.closed_until(at(60_000), 0).is_some());
-        assert_eq!(throttle.closed_until(at(60_000), u64::MAX), Some(Instant(60_000_001)));
-        assert_eq!(throttle.closed_until(Instant(60_000_001), u64::MAX), None);
+        assert_eq!(throttle.closed_until(at(60_000), u64::MAX), None, "no rate is no limit");
     }
 }
