@@ -12,7 +12,10 @@ use super::{ghost::records, reverts::Revert};
 use crate::{
     controller::{ELIGIBLE_LEADER_REPLICAS, Image},
     ids::{BrokerId, Offset, TopicPartition},
-    record::{Batch, internal::MetadataRecord},
+    record::{
+        Batch,
+        internal::{MetadataRecord, metadata::PartitionChangeRecord},
+    },
     sorted::{SortedMap, SortedSet},
 };
 
@@ -53,7 +56,10 @@ impl Eligibility {
                 Some(MetadataRecord::PartitionChange(of)) => {
                     let id = TopicPartition { topic: of.topic_id, partition: of.partition_id };
                     self.reverts.entry(id).or_default().on_change(&of);
-                    if of.isr.is_some() || of.eligible_leader_replicas.is_some() || of.last_known_elr.is_some() {
+                    // Who had stayed in sync without leading, while none were kept, may go after a clearing.
+                    let may_have_stayed = self.were_turned_off && of.leader == PartitionChangeRecord::default().leader;
+                    let says_who = of.isr.as_ref().is_some_and(|in_sync| !(in_sync.is_empty() && may_have_stayed));
+                    if says_who || of.eligible_leader_replicas.is_some() || of.last_known_elr.is_some() {
                         self.changed.insert(id, record.offset);
                         self.on_in_sync(id, &of.isr.unwrap_or_default(), record.offset);
                     }
