@@ -70,7 +70,7 @@ export const codesEn = {
   'invariant.L10': 'Nothing is parked past its time-out.',
   'invariant.Q1': 'At most one leader per epoch.',
   'invariant.Q2': 'Logs that share an offset and epoch agree on everything before it.',
-  'invariant.Q3': 'A new leader has everything that was committed.',
+  'invariant.Q3': 'A new leader has everything that was committed in earlier epochs.',
   'invariant.Q4': 'What was committed is durable on at least one live voter.',
   'invariant.Q5': 'Epochs only rise, on disk and in memory; an epoch or a vote is synced before it is told.',
   'invariant.Q6': 'Nothing below the HW is truncated.',

@@ -61,7 +61,7 @@ export const codesZhHans: Record<keyof typeof codesEn, Message> = {
   'invariant.L10': '没有任何请求暂存超过它的超时时间。',
   'invariant.Q1': '元数据仲裁的任何一个纪元都不会有两个领导者。',
   'invariant.Q2': '在已提交的位置以下，各成员的元数据日志一致。',
-  'invariant.Q3': '仲裁的新领导者拥有全部已提交的记录。',
+  'invariant.Q3': '仲裁的新领导者拥有此前各纪元中已提交的全部记录。',
   'invariant.Q4': '已提交的内容至少在一个存活的投票者处已持久化。',
   'invariant.Q5': '成员的纪元从不后退，投出的票不会被忘记。',
   'invariant.Q6': '任何成员都不会截断已提交的日志。',
