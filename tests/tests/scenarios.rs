@@ -78,5 +78,5 @@ fn squalls_have_records_to_lose() {
         assert_eq!(outcome.failure, None, "cargo sim -- --scenario squalls --start {seed}");
         outcome.world.records_under_faults() == 0
     }));
-    assert!(empty.len() <= 2, "nothing was acknowledged with the seeds {empty:?}");
+    assert!(empty.len() as u64 <= seeds / 10, "nothing was acknowledged with the seeds {empty:?}");
 }

@@ -133,43 +133,24 @@ fn whatever_call_ends_in_a_loss_of_power_what_was_aborted_stays_so() {
     let told = |broker: &Broker| committed(broker).into_iter().filter(|(key, _)| key != "other").collect::<Vec<_>>();
     let before = told(&broker);
     assert_eq!(before, [("a".to_owned(), 0), ("b".to_owned(), 1)]);
-    for is_done in [false, true] {
-        for call in 0.. {
-            let mut broker = broker.reopened();
-            broker.world.fault = Some((broker.world.calls + call, Fault::Crash(is_done)));
-            broker.compact();
-            if !broker.world.is_fault_past() {
-                break;
-            }
-            let mut next = broker.reopened();
-            assert_eq!(told(&next), before, "call {call}, done: {is_done}");
-            next.compact();
-            assert_eq!(told(&next), before, "call {call}, done: {is_done}, and compacted again");
-        }
-    }
+    broker.compact_losing_power(|mut next, at| {
+        assert_eq!(told(&next), before, "{at}");
+        next.compact();
+        assert_eq!(told(&next), before, "{at}, and compacted again");
+    });
 }
 
 #[test]
 fn whatever_call_ends_in_a_loss_of_power_nothing_is_lost() {
     let broker = written();
     let latest = broker.latest();
-    for is_done in [false, true] {
-        for call in 0.. {
-            let mut broker = broker.reopened();
-            broker.world.fault = Some((broker.world.calls + call, Fault::Crash(is_done)));
-            let compacted = broker.compact();
-            if !broker.world.is_fault_past() {
-                assert!(compacted.is_some() && call > 10, "{call} calls");
-                break;
-            }
-            let mut next = broker.reopened();
-            assert_eq!(next.latest(), latest, "call {call}, done: {is_done}");
-            next.assert_whole();
-            next.compact();
-            assert_eq!(next.latest(), latest, "call {call}, done: {is_done}, and compacted again");
-            next.assert_whole();
-        }
-    }
+    broker.compact_losing_power(|mut next, at| {
+        assert_eq!(next.latest(), latest, "{at}");
+        next.assert_whole();
+        next.compact();
+        assert_eq!(next.latest(), latest, "{at}, and compacted again");
+        next.assert_whole();
+    });
 }
 
 #[test]

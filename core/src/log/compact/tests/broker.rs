@@ -106,6 +106,25 @@ impl Broker {
         self.compact_with(10_000, |_| {})
     }
 
+    /// Compacts a copy for each call of storage, with the power lost before that call or after it. `check` has what is opened then, and
+    /// where that was, in words. Returns a copy that was compacted to the end.
+    pub fn compact_losing_power(&self, check: impl Fn(Self, &str)) -> Self {
+        let mut call = 0;
+        loop {
+            for is_done in [false, true] {
+                let mut broker = self.reopened();
+                broker.world.fault = Some((broker.world.calls + call, Fault::Crash(is_done)));
+                let compacted = broker.compact();
+                if !broker.world.is_fault_past() {
+                    assert!(compacted.is_some() && call > 10, "{call} calls");
+                    return broker;
+                }
+                check(broker.reopened(), &format!("call {call}, done: {is_done}"));
+            }
+            call += 1;
+        }
+    }
+
     pub fn compact_with(&mut self, key_bytes: u64, after_each_call: impl Fn(&mut Self)) -> Option<Offset> {
         let known = (self.dir.compacted_to(ID), self.log.last_stable_offset(self.log.committed_end()));
         let mut running = Compaction::begin(&mut self.world.turn(), &self.log, &self.config, known, key_bytes)?;

@@ -18,20 +18,10 @@ fn about_to_merge() -> Broker {
 /// T1, L8: with a time index the merged file is taken to end where the next one begins, so those in it must be gone by then.
 #[test]
 fn whatever_call_ends_in_a_loss_of_power_no_producer_is_forgotten() {
-    let broker = about_to_merge();
-    for is_done in [false, true] {
-        for call in 0.. {
-            let mut broker = broker.reopened();
-            broker.world.fault = Some((broker.world.calls + call, Fault::Crash(is_done)));
-            broker.compact();
-            if !broker.world.is_fault_past() {
-                assert_eq!(broker.log.segment_count(), 2);
-                break;
-            }
-            let next = broker.reopened();
-            let known = Vec::from_iter(next.log.producers().iter().map(|(producer, _)| producer));
-            assert_eq!(known, Vec::from_iter(0..12), "call {call}, done: {is_done}");
-            next.assert_whole();
-        }
-    }
+    let merged = about_to_merge().compact_losing_power(|next, at| {
+        let known = Vec::from_iter(next.log.producers().iter().map(|(producer, _)| producer));
+        assert_eq!(known, Vec::from_iter(0..12), "{at}");
+        next.assert_whole();
+    });
+    assert_eq!(merged.log.segment_count(), 2);
 }
