@@ -55,7 +55,7 @@ use super::{
 use crate::{
     config::{batch::Compression, producer::Acks},
     error::ErrorCode,
-    time::Instant,
+    time::{Instant, sooner},
 };
 
 /// How the records of a batch travel.
@@ -152,7 +152,7 @@ impl Producer {
     /// As `on_flush`, and what is not answered until then is given up. Nothing is taken any more.
     pub fn on_close(&mut self, call: CallId, until: Instant) {
         self.flushes.push(call);
-        (self.is_closed, self.closes_at) = (true, Some(until));
+        (self.is_closed, self.closes_at) = (true, sooner(self.closes_at, Some(until)));
     }
 
     /// Has everything go as far as it can.

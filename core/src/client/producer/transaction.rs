@@ -142,7 +142,12 @@ impl Transactions {
     fn begin(&mut self, step: &Step) -> Option<Result<(), ClientError>> {
         let invalid = |why| Some(Err(ClientError::Invalid(why)));
         match (&self.stage, step) {
-            (Stage::Unready | Stage::Ready | Stage::Fenced(_), Step::Init) => None,
+            // Whether or not it is answered, the epoch that it has may be over: no transaction begins in it.
+            (Stage::Unready | Stage::Ready, Step::Init) => {
+                self.stage = Stage::Unready;
+                None
+            }
+            (Stage::Fenced(_), Step::Init) => None,
             (_, Step::Init) => invalid("a transaction is not over"),
             (Stage::Fenced(why), _) => Some(Err(why.clone())),
             (Stage::Open, Step::Add(_) | Step::Offsets { .. }) => None,
@@ -352,7 +357,7 @@ impl Producer {
     fn finish_step(&mut self, turn: &mut Turn<'_>, result: Result<(), ClientError>) {
         let Some(Asked { call, step, .. }) = self.transactions.steps.pop_front() else { return };
         (self.transactions.failures, self.has_moved) = (0, true);
-        match (step, &result, &self.transactions.stage) {
+        match (&step, &result, &self.transactions.stage) {
             (Step::End { .. }, Ok(()), _) if turn.options.is_before_kip_890 && self.transactions.is_spent => {
                 self.transactions.stage = Stage::Unready;
             }
@@ -361,7 +366,14 @@ impl Producer {
             (Step::Offsets { .. }, Err(why), Stage::Ending { .. }) => self.transactions.on_refused(why),
             _ => {}
         }
-        turn.answer(call, result.map(|()| Reply::Transaction));
+        let result = result.map(|()| Reply::Transaction);
+        turn.answer(call, result.clone());
+        // Who has asked for the same meanwhile has it too. To ask again would be to ask it of the next transaction.
+        while result.is_ok()
+            && let Some(same) = self.transactions.steps.pop_front_if(|next| next.step.repeats(&step))
+        {
+            turn.answer(same.call, result.clone());
+        }
     }
 
     /// Whoever waits for too long is told so: what he asked for may happen.
@@ -391,6 +403,13 @@ impl Producer {
 }
 
 impl Step {
+    fn repeats(&self, before: &Self) -> bool {
+        match (self, before) {
+            (Self::End { is_committed }, Self::End { is_committed: before }) => is_committed == before,
+            both => matches!(both, (Self::Init, Self::Init)),
+        }
+    }
+
     fn api(&self) -> Api {
         match self {
             Self::Init => Api::InitProducerId,

@@ -240,7 +240,9 @@ fn a_closed_producer_gives_up_what_it_cannot_send_in_time() {
     stage.script.next(Api::Produce, Reaction::Silence);
     let call = ask(&mut stage, "two");
     let began = stage.now.monotonic;
-    assert_eq!(stage.answer_to(Question::Close { within: Duration::from_secs(5) }), Ok(Reply::Flush));
+    // The second puts nothing off.
+    let [close, _] = [5, 9].map(|within| stage.ask(Question::Close { within: Duration::from_secs(within) }));
+    assert_eq!(stage.until_answered(close), Ok(Reply::Flush));
     assert_eq!(stage.now.monotonic.since(began), Duration::from_secs(5));
     assert_eq!(first(stage.result(call).unwrap().clone()), Err(ClientError::Closed));
     assert_eq!(produce(&mut stage, "three"), Err(ClientError::Closed));

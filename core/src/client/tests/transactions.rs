@@ -249,3 +249,25 @@ fn a_coordinator_that_moved_is_found_again() {
     assert_eq!(stage.answer_to(COMMIT), Ok(Reply::Transaction));
     assert_eq!((stage.script.heard_of(Api::FindCoordinator).len(), stage.script.heard_of(Api::EndTxn).len()), (2, 3));
 }
+
+/// Its answer would end that transaction for the client alone, whose next commit would then take these records along.
+#[test]
+fn no_transaction_begins_while_the_id_is_taken_anew() {
+    let mut stage = ready();
+    stage.script.next(Api::InitProducerId, Reaction::Silence);
+    let call = stage.ask(Question::InitTransactions);
+    invalid(stage.answer_to(Question::BeginTransaction));
+    stage.input(Input::Call(ClientCall::Cancel { call }));
+    invalid(stage.answer_to(Question::BeginTransaction));
+}
+
+#[test]
+fn a_commit_that_is_called_twice_is_asked_for_once() {
+    let mut stage = begun();
+    stage.script.next(Api::Produce, Reaction::Close);
+    stage.ask(Question::Produce(records(&["a"])));
+    for call in [stage.ask(COMMIT), stage.ask(COMMIT)] {
+        assert_eq!(stage.until_answered(call), Ok(Reply::Transaction));
+    }
+    assert_eq!(ends(&stage), [true]);
+}
