@@ -148,6 +148,7 @@ impl Consumer {
             return;
         }
         self.is_closing = true;
+        self.answers.extend(std::mem::take(&mut self.finds).into_keys().map(|call| (call, Err(ClientError::Closed))));
         for partition in self.partitions.values_mut() {
             partition.worked_off = partition.position();
         }
@@ -176,12 +177,12 @@ impl Consumer {
             Errand::Find(call, _) => finds.contains_key(call),
             _ => true,
         });
-        if self.is_closing && self.commits.is_empty() && self.membership.standing == Standing::Member {
-            self.leave_group(now);
-        }
         self.ask_for_coordinator(now, &mut questions);
         if let Some(commit) = self.next_commit(now) {
             self.ask(now, &mut questions, Errand::Commit, commit);
+        }
+        if self.is_closing && self.commits.is_empty() && self.membership.standing == Standing::Member {
+            self.leave_group(now);
         }
         if self.is_classic() {
             self.take_part(now, &mut questions);

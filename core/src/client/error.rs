@@ -19,7 +19,7 @@ pub enum ClientError {
     Cancelled,
     /// A record over `max.request.size` or `buffer.memory`.
     TooLarge { bytes: u64, bytes_max: u64 },
-    /// The producer takes nothing any more, or gave up what was left.
+    /// The producer or the consumer takes nothing any more, or gave up what was left.
     Closed,
     /// Calls or bytes that wait are at their bound. Nothing was sent.
     Full,
@@ -108,7 +108,7 @@ impl fmt::Display for ClientError {
             Self::TooLarge { bytes, bytes_max } => {
                 write!(f, "a record of {bytes} bytes is larger than a request may be, which is {bytes_max}")
             }
-            Self::Closed => f.write_str("the producer is closed"),
+            Self::Closed => f.write_str("the client is closed"),
             Self::Full => f.write_str("too much is waiting to be sent"),
             Self::Invalid(why) => f.write_str(why),
             Self::Unsupported(api) => write!(f, "the broker has no version of {} that can ask this", api.name()),

@@ -38,7 +38,12 @@ impl Commits {
 
     /// When the first that waits is given up.
     pub fn next_deadline(&self) -> Option<Instant> {
-        self.queue.front().map(|commit| commit.until)
+        self.under_way
+            .iter()
+            .filter(|commit| commit.call.is_some())
+            .chain(&self.queue)
+            .next()
+            .map(|commit| commit.until)
     }
 
     /// Whether one is not answered that nobody asked for.
@@ -104,9 +109,12 @@ impl Consumer {
             // As Java's consumer: a coordinator that lost what it had said, with a disk or a machine, hears it again.
             self.commit_all(now);
         }
-        while self.commits.queue.front().is_some_and(|commit| commit.until <= now) {
-            let late = self.commits.queue.pop_front();
-            self.answer_commit(late, Err(ClientError::TimedOut(None)));
+        // It may be kept all the same.
+        let late = self.commits.under_way.as_mut().filter(|commit| commit.until <= now);
+        let late = late.and_then(|commit| commit.call.take());
+        self.answer_commit(late, Err(ClientError::TimedOut(None)));
+        while let Some(late) = self.commits.queue.pop_front_if(|commit| commit.until <= now) {
+            self.answer_commit(late.call, Err(ClientError::TimedOut(None)));
         }
         let coordinator = self.membership.coordinator.filter(|_| self.errands.may_begin(Errand::Commit, now))?;
         self.commits.under_way = self.commits.queue.pop_front();
@@ -116,7 +124,7 @@ impl Consumer {
 
     pub(super) fn on_commit_kept(&mut self) {
         let kept = self.commits.under_way.take();
-        self.answer_commit(kept, Ok(()));
+        self.answer_commit(kept.and_then(|commit| commit.call), Ok(()));
     }
 
     /// It is tried again where that may help: on another coordinator, or once the member knows its epoch.
@@ -132,12 +140,12 @@ impl Consumer {
         let is_pointless = is_own && why.code() == Some(ErrorCode::UnknownTopicOrPartition);
         match is_stale || !is_pointless && self.is_of_coordinator(&why) {
             true => failed.into_iter().for_each(|commit| self.commits.queue.push_front(commit)),
-            false => self.answer_commit(failed, Err(why)),
+            false => self.answer_commit(failed.and_then(|commit| commit.call), Err(why)),
         }
     }
 
-    fn answer_commit(&mut self, commit: Option<Commit>, result: Result<(), ClientError>) {
-        if let Some(call) = commit.and_then(|commit| commit.call) {
+    fn answer_commit(&mut self, call: Option<CallId>, result: Result<(), ClientError>) {
+        if let Some(call) = call {
             let failed = |why| ConsumerError::CommitFailed(Box::new(why)).into();
             self.answers.push((call, result.map(|()| Answered::Done).map_err(failed)));
         }

@@ -27,7 +27,7 @@ impl Consumer {
     pub(super) fn fetch(&mut self, now: Instant, questions: &mut Vec<(Errand, Question)>) {
         let mut wanted: SortedMap<BrokerId, SortedMap<NamedPartition, Asked>> = SortedMap::new();
         let mut buffered: SortedSet<BrokerId> = SortedSet::new();
-        for (of, partition) in self.partitions.iter().filter(|(_, partition)| partition.is_read()) {
+        for (of, partition) in self.partitions.iter().filter(|(of, partition)| self.subscription.reads(of, partition)) {
             let Some((leader, leader_epoch)) = self.topics.leader(of) else { continue };
             let broker = partition.nearer(now).unwrap_or(leader);
             if partition.buffer.is_some() {

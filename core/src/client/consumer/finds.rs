@@ -4,6 +4,7 @@
 use super::{Answered, Consumer, errand::Errand, partition::NamedPartition};
 use crate::{
     client::{CallId, ClientError, Question, Reply, question::OffsetAt, reply::FoundOffset},
+    error::ErrorCode,
     time::Instant,
 };
 
@@ -50,8 +51,11 @@ impl Consumer {
         self.finds.insert(call, find);
     }
 
-    /// Answered with those that somebody has committed.
+    /// Answered with those that somebody has committed. It asks as anybody may, so that the answer does not depend on being a member just then.
     pub fn find_committed(&mut self, now: Instant, call: CallId, of: Vec<NamedPartition>) {
+        if self.options.config.group.is_empty() {
+            return self.answers.push((call, Err(ErrorCode::InvalidGroupId.into())));
+        }
         let find = Find { asked: Asked::Committed(of), until: now + self.options.api_timeout };
         self.finds.insert(call, find);
     }
@@ -80,7 +84,7 @@ impl Consumer {
                     let Some(coordinator) = self.membership.coordinator else { continue };
                     let partitions = partitions.iter().map(|of| (of.topic.to_string(), of.partition)).collect();
                     let question =
-                        Question::OffsetFetch { coordinator, member: self.as_reader(), partitions, is_stable: true };
+                        Question::OffsetFetch { coordinator, member: self.as_nobody(), partitions, is_stable: true };
                     all.push((Errand::Find(*call, 0), question));
                 }
             }

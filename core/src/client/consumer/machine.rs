@@ -42,7 +42,7 @@ pub enum Asked {
     Commit(Option<Vec<PartitionOffset>>),
     Committed(Vec<NamedPartition>),
     Offsets(Vec<(NamedPartition, OffsetAt)>),
-    /// Answered once it has committed and left, or cannot in time.
+    /// Answered once it has committed and left, or cannot in time. Commits that were asked for go on; all else is `Closed`.
     Close {
         within: Duration,
     },
@@ -100,6 +100,9 @@ impl ConsumerMachine {
 
     fn on_ask(&mut self, now: Instant, call: CallId, what: Asked, effects: &mut Effects) {
         let consumer = &mut self.consumer;
+        if consumer.is_closing && !matches!(what, Asked::Close { .. } | Asked::Assignment) {
+            return answer(effects, call, Err(ClientError::Closed));
+        }
         let done = match what {
             Asked::Subscribe(to) => consumer.subscribe(now, to),
             Asked::Assign(partitions) => {
@@ -145,7 +148,9 @@ impl ConsumerMachine {
     /// Has the consumer ask, and the client with it, until neither has anything to add.
     fn drive(&mut self, now: Now, input: Option<Input<ClientCall>>, effects: &mut Effects) {
         let mut inputs: Vec<Input<ClientCall>> = input.into_iter().collect();
-        loop {
+        // To find that there is nothing to ask may end a call, or begin a rebalance: that takes a round more to tell.
+        let mut quiet_rounds = 0;
+        while quiet_rounds < 2 {
             let mut client_effects = Vec::new();
             for input in inputs.drain(..) {
                 self.client.handle(now, input, &mut client_effects);
@@ -166,9 +171,7 @@ impl ConsumerMachine {
                 self.errands.insert(CallId(self.calls), errand);
                 inputs.push(Input::Call(ClientCall::Ask { call: CallId(self.calls), question }));
             }
-            if inputs.is_empty() {
-                return;
-            }
+            quiet_rounds = if inputs.is_empty() { quiet_rounds + 1 } else { 0 };
         }
     }
 
@@ -177,6 +180,7 @@ impl ConsumerMachine {
         for (call, (waiting, until)) in self.waiting.clone() {
             let is_over = until <= now;
             let told = match waiting {
+                Waiting::Poll | Waiting::Position(_) if self.consumer.is_closing => Some(Err(ClientError::Closed)),
                 Waiting::Poll => match self.consumer.poll(now) {
                     Ok(Polled::Records(records)) if records.is_empty() && !is_over => None,
                     polled => Some(polled.map(ConsumerReply::Polled)),

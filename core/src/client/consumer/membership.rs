@@ -69,7 +69,7 @@ impl Consumer {
         }
     }
 
-    fn as_nobody(&self) -> GroupMember {
+    pub(super) fn as_nobody(&self) -> GroupMember {
         GroupMember { group: self.options.config.group.clone(), epoch: -1, ..GroupMember::default() }
     }
 
@@ -90,7 +90,7 @@ impl Consumer {
             GroupProtocol::Classic => !self.classic.member.is_empty() && self.options.config.instance.is_empty(),
             GroupProtocol::Consumer => self.membership.epoch > 0 || self.errands.is_under_way(Errand::Heartbeat),
         };
-        let is_there = self.membership.standing == Standing::Member && is_known;
+        let is_there = matches!(self.membership.standing, Standing::Member | Standing::Leaving) && is_known;
         self.membership.standing = if is_there { Standing::Leaving } else { Standing::Outside };
         if !is_there {
             self.classic.forget();
@@ -191,7 +191,10 @@ impl Consumer {
     /// Others may read what it had, and it joins anew.
     pub(super) fn lose_all(&mut self) {
         self.membership.target = Target::default();
-        self.rebalance = Rebalance::Settled;
+        // The application has heard the last of those.
+        if std::mem::take(&mut self.rebalance) == Rebalance::Told {
+            self.partitions.retain(|_, partition| !partition.is_revoked);
+        }
         self.lost.extend(std::mem::take(&mut self.partitions).into_keys());
         self.commits.forget_own();
     }

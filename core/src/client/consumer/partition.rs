@@ -96,9 +96,4 @@ impl Partition {
     pub fn nearer(&self, now: Instant) -> Option<BrokerId> {
         self.nearer.filter(|(_, until)| now < *until).map(|(id, _)| id)
     }
-
-    /// Its records are wanted.
-    pub fn is_read(&self) -> bool {
-        !self.is_paused && !self.is_revoked
-    }
 }

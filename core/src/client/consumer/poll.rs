@@ -58,7 +58,9 @@ impl Consumer {
     fn take_records(&mut self) -> Result<Vec<ConsumerRecord>, ClientError> {
         let mut taken = Vec::new();
         let records_max = self.options.config.poll_records_max as usize;
-        for (of, partition) in self.partitions.iter_mut().filter(|(_, partition)| partition.is_read()) {
+        for (of, partition) in
+            self.partitions.iter_mut().filter(|(of, partition)| self.subscription.reads(of, partition))
+        {
             let Partition { place: Place::At(position), buffer, .. } = partition else { continue };
             while taken.len() < records_max
                 && let Some(records) = buffer

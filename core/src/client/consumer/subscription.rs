@@ -38,6 +38,13 @@ impl Subscription {
         if let Self::Pattern(regex) = self { Some(regex) } else { None }
     }
 
+    /// Whether its records are wanted. A topic that is not named any more stays assigned until the group has heard of that
+    /// (`SubscriptionState.isFetchableAndSubscribed`).
+    pub(super) fn reads(&self, of: &NamedPartition, partition: &Partition) -> bool {
+        let is_left_out = matches!(self, Self::Topics(names) if !names.contains(&of.topic));
+        !(is_left_out || partition.is_paused || partition.is_revoked)
+    }
+
     pub(super) fn is_shared(&self) -> bool {
         matches!(self, Self::Topics(_) | Self::Pattern(_))
     }
@@ -93,14 +100,21 @@ impl Consumer {
         let pattern = pattern.map_err(|why| ClientError::Kafka(ErrorCode::InvalidRegularExpression, Some(why)))?;
         self.matching = pattern.map(|pattern| Matching { pattern, topics: None });
         if !self.subscription.is_shared() || !to.is_shared() {
-            self.partitions = SortedMap::new();
-            self.leave_group(now);
+            self.give_up_all(now);
         }
         if self.membership.standing == Standing::Refused {
             self.membership.standing = Standing::Outside;
         }
         (self.subscription, self.membership.beat_at) = (to, now);
         Ok(())
+    }
+
+    /// By the application's own word, so no poll tells of it, nor of anything from before.
+    fn give_up_all(&mut self, now: Instant) {
+        self.lose_all();
+        self.lost.clear();
+        self.problems.clear();
+        self.leave_group(now);
     }
 
     /// All that it reads from now on, without a group's say. What it had already goes on where it was.
@@ -110,14 +124,14 @@ impl Consumer {
             _ => SortedMap::new(),
         };
         if self.subscription.is_shared() {
-            self.leave_group(now);
+            self.give_up_all(now);
         }
         (self.subscription, self.matching) = (Subscription::Assigned, None);
         let place = match self.options.config.group.is_empty() {
             true => Place::Reset(self.options.config.offset_reset),
             false => Place::Committed,
         };
-        let partitions = partitions.into_iter().map(|of| {
+        let partitions = SortedSet::from_iter(partitions).into_iter().map(|of| {
             let partition = before.remove(&of);
             let lease = self.next_lease();
             (of, partition.unwrap_or_else(|| Partition::new(lease, TopicId::ZERO, place)))

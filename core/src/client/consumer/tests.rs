@@ -4,5 +4,7 @@ mod buffer;
 mod classic;
 mod commits;
 mod group;
+mod machine;
 mod positions;
 mod stage;
+mod subscription;

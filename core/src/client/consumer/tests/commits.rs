@@ -87,3 +87,24 @@ fn a_commit_that_is_not_taken_does_not_keep_partitions_for_ever() {
         assert_eq!(stage.poll(), Ok(Polled::Revoked(vec![of(0)])), "{error:?}");
     }
 }
+
+#[test]
+fn a_commit_that_is_under_way_has_its_time_too() {
+    let Stage { mut consumer, now, .. } = Stage::member(&[], &[0]);
+    consumer.commit(now.monotonic, CallId(1), None);
+    assert!(matches!(consumer.next(now)[..], [(Errand::Commit, _)]));
+    let later = Now { monotonic: now.monotonic + Duration::from_secs(60), ..now };
+    consumer.next(later);
+    consumer.on_reply(later.monotonic, Errand::Commit, Ok(Reply::OffsetCommit));
+    let late = ConsumerError::CommitFailed(Box::new(ClientError::TimedOut(None)));
+    assert_eq!(consumer.take_answers(), [(CallId(1), Err(late.into()))]);
+}
+
+/// With the member's epoch it would be refused in the middle of each rebalance.
+#[test]
+fn an_application_asks_what_was_committed_as_anybody_may() {
+    let Stage { mut consumer, now, .. } = Stage::member(&[], &[0]);
+    consumer.find_committed(now.monotonic, CallId(1), vec![of(0)]);
+    let [(_, Question::OffsetFetch { member, .. })] = &consumer.next(now)[..] else { panic!("it asks something else") };
+    assert_eq!((&*member.id, member.epoch), ("", -1));
+}

@@ -26,6 +26,18 @@ pub fn of(partition: PartitionIndex) -> NamedPartition {
     NamedPartition::new("t", partition)
 }
 
+/// By the protocol of KIP-848, where none is said.
+pub fn options(configs: &[(&str, &str)]) -> ConsumerOptions {
+    let configs: Vec<_> = [("group.protocol", "consumer")].into_iter().chain(configs.to_vec()).collect();
+    ConsumerOptions {
+        config: ConsumerConfig::with(&configs).unwrap(),
+        member: "m".to_owned(),
+        api_timeout: Duration::from_secs(60),
+        metadata_age_max: Duration::from_secs(300),
+        seed: 1,
+    }
+}
+
 /// What a broker's fetch session has of a partition.
 struct Remembered {
     offset: Offset,
@@ -59,18 +71,9 @@ pub struct Stage {
 }
 
 impl Stage {
-    /// By the protocol of KIP-848, where none is said.
     pub fn new(configs: &[(&str, &str)]) -> Self {
-        let configs: Vec<_> = [("group.protocol", "consumer")].into_iter().chain(configs.to_vec()).collect();
-        let consumer = Consumer::new(ConsumerOptions {
-            config: ConsumerConfig::with(&configs).unwrap(),
-            member: "m".to_owned(),
-            api_timeout: Duration::from_secs(60),
-            metadata_age_max: Duration::from_secs(300),
-            seed: 1,
-        });
         Self {
-            consumer,
+            consumer: Consumer::new(options(configs)),
             now: Now { monotonic: Instant::from_millis(1_000), wall: Timestamp(1_700_000_000_000) },
             leader_epoch: 3,
             assigned: Vec::new(),
