@@ -138,22 +138,25 @@ impl DrivenBroker {
                 assert!(self.closed.insert(connection), "closed twice: {connection}");
                 None
             }
-            Effect::Commit { io, ops, sync } => Some(match self.disk.commit(ops, sync) {
-                Ok(()) => Input::Committed { io },
-                Err(why) => Input::Failed { io, why },
-            }),
-            Effect::Load { io, file, at, len } => Some(match self.disk.load(&file, at, len) {
-                Ok(bytes) => Input::Loaded { io, bytes },
-                Err(why) => Input::Failed { io, why },
-            }),
-            Effect::List { io, prefix } => Some(Input::Listed { io, entries: self.disk.list(&prefix) }),
             Effect::Answer(answer) => {
                 self.answers.push(answer);
                 None
             }
-            Effect::Pause { .. } | Effect::Resume { .. } | Effect::Dial { .. } => None,
+            other => answer_of_disk(&mut self.disk, other).ok(),
         }
     }
+}
+
+/// # Errors
+/// The effect, if it is none of storage.
+pub fn answer_of_disk<Call>(disk: &mut Disk, effect: Effect<NodeAnswer>) -> Result<Input<Call>, Effect<NodeAnswer>> {
+    let (io, done) = match effect {
+        Effect::Commit { io, ops, sync } => (io, disk.commit(ops, sync).map(|()| Input::Committed { io })),
+        Effect::Load { io, file, at, len } => (io, disk.load(&file, at, len).map(|bytes| Input::Loaded { io, bytes })),
+        Effect::List { io, prefix } => (io, Ok(Input::Listed { io, entries: disk.list(&prefix) })),
+        other => return Err(other),
+    };
+    Ok(done.unwrap_or_else(|why| Input::Failed { io, why }))
 }
 
 fn node(config: BrokerConfig, seed: u64) -> Node {
