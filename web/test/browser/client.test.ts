@@ -137,6 +137,48 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
     });
   });
 
+  test.each([
+    ['commitOffsets()', 'abcd', 2],
+    ['seek({ ...place, offset: 3n })', 'abd', undefined],
+    ["seek({ ...place, offset: 'earliest' })", 'ababcd', undefined],
+    ['seek({ ...place, offset: -1n }).catch(() => {})', 'abcd', undefined],
+    ["pause([place]).then(() => rest(200)).then(() => (had += '-', consumer.resume([place])))", 'ab-cd', undefined],
+    ["assign([]).then(() => rest(200)).then(() => (had += '-', consumer.assign([place])))", 'ab-abcd', undefined],
+  ])('in the middle of what one poll gave, %s counts from the next message on', async (call, had, committed) => {
+    const found = await tab.look(`${OPEN}
+      await producer.send({ topic: 't', messages: ['a', 'b', 'c', 'd'].map(value => ({ value, partition: 0 })) });
+      const config = { 'enable.auto.commit': 'false', 'auto.offset.reset': 'earliest' };
+      const consumer = kafka.consumer({ groupId: 'g', config });
+      const place = { topic: 't', partition: 0 };
+      await consumer.assign([place]);
+      let had = '', called;
+      for await (const { message } of consumer) {
+        had += text(message.value);
+        if (had === 'ab') called = consumer.${call};
+        if (had.endsWith('d')) break;
+      }
+      await called;
+      const kept = await admin.fetchOffsets({ groupId: 'g', partitions: [place] });
+      await cluster.stop();
+      return { had, committed: kept.map(({ offset }) => Number(offset)) };`);
+    expect(found).toEqual({ had, committed: committed === undefined ? [] : [committed] });
+  });
+
+  test('a loop that seeks and breaks off goes on where it has sought', async () => {
+    const found = await tab.look(`${OPEN}
+      await producer.send({ topic: 't', messages: ['a', 'b', 'c'].map(value => ({ value, partition: 0 })) });
+      const consumer = kafka.consumer({ config: { 'auto.offset.reset': 'earliest' } });
+      await consumer.assign([{ topic: 't', partition: 0 }]);
+      for await (const { topic, partition } of consumer) {
+        await consumer.seek({ topic, partition, offset: 2n });
+        break;
+      }
+      const [{ position }] = await consumer.assignment();
+      await cluster.stop();
+      return Number(position);`);
+    expect(found).toBe(2);
+  });
+
   test('flush and disconnect wait for what was sent just before them', async () => {
     const found = await tab.look(`${OPEN}
       const slow = kafka.producer({ config: { 'linger.ms': '60000' } });

@@ -63,10 +63,13 @@ export class Consumer implements AsyncDisposable {
   #stopping = new AbortController();
   #isRunning = false;
   #ran: Promise<void> = Promise.resolve();
-  /** Of the last poll, from the message that is being read on. The engine takes them for read until they are given back. */
+  /** The message that is being read, and the rest of its poll. The engine takes them for read until they are given back. */
+  #current: Received | undefined;
   #unread: Received[] = [];
-  /** The poll that is under way, or the giving back. */
-  #busy: Promise<unknown> = Promise.resolve();
+  /** The poll that is under way. */
+  #polling: Promise<Polled | undefined> | undefined;
+  /** The last of the calls that go by where it reads, or change that. Each waits for the one before, and the next message for all. */
+  #last: Promise<unknown> = Promise.resolve();
 
   constructor(clients: Clients, clientId: string, { groupId, config }: ConsumerOptions) {
     this.#clients = clients;
@@ -94,12 +97,12 @@ export class Consumer implements AsyncDisposable {
       : [];
     const names = topics.flatMap(topic => (typeof topic === 'string' ? topic : known.filter(name => topic.test(name))));
     this.#rebalance = rebalance;
-    await this.#ask({ subscribe: { topics: [...new Set(names)] } });
+    await this.#change({ subscribe: { topics: [...new Set(names)] } });
   }
 
   /** These partitions, whoever else reads them, in place of what it was subscribed to. */
   async assign(partitions: TopicPartition[]): Promise<void> {
-    await this.#ask({ assign: { partitions: partitions.map(({ topic, partition }) => ({ topic, partition })) } });
+    await this.#change({ assign: { partitions: partitions.map(({ topic, partition }) => ({ topic, partition })) } });
   }
 
   /** Has each message read by `eachMessage`. Kept once it has begun; how it ends is for `stopped` to tell. */
@@ -125,19 +128,24 @@ export class Consumer implements AsyncDisposable {
   async *messages({ signal }: { signal?: AbortSignal } = {}): AsyncGenerator<Received, void, undefined> {
     const stopping = this.#stopping.signal;
     const either = signal ? AbortSignal.any([signal, stopping]) : stopping;
-    while (!either.aborted) {
-      const polled = await (this.#busy = this.#poll(either));
-      if (!polled) return;
-      if ('records' in polled) {
-        const unread = polled.records;
-        try {
-          for (; unread.length > 0 && !either.aborted; unread.shift()) yield unread[0]!;
-        } finally {
-          await (this.#busy = this.#giveBack(unread.splice(0)));
+    try {
+      for (;;) {
+        await this.#last;
+        if (either.aborted) return;
+        this.#current = this.#unread.shift();
+        if (this.#current) {
+          yield this.#current;
+          this.#current = undefined;
+          continue;
         }
-      } else if ('revoked' in polled) await this.#rebalance.revoked?.(polled.revoked);
-      else if ('assigned' in polled) await this.#rebalance.assigned?.(polled.assigned);
-      else await this.#rebalance.lost?.(polled.lost);
+        const polled = await (this.#polling = this.#poll(either));
+        if (!polled) return;
+        if ('revoked' in polled) await this.#rebalance.revoked?.(polled.revoked);
+        if ('assigned' in polled) await this.#rebalance.assigned?.(polled.assigned);
+        if ('lost' in polled) await this.#rebalance.lost?.(polled.lost);
+      }
+    } finally {
+      await this.#giveAllBack();
     }
   }
 
@@ -150,44 +158,95 @@ export class Consumer implements AsyncDisposable {
     } catch (error) {
       if (signal.aborted || (error instanceof OttlaError && error.code === 'closed')) return undefined;
       throw error;
+    } finally {
+      this.#polling = undefined;
     }
   }
 
+  #inTurn<T>(call: () => Promise<T>): Promise<T> {
+    const done = this.#last.then(call);
+    this.#last = done.catch(() => {});
+    return done;
+  }
+
+  /** What is unread was polled before that, and may not be wanted after it. */
+  #change(what: object, isAffected: (of: TopicPartition) => boolean = () => true): Promise<void> {
+    return this.#inTurn(async () => {
+      await this.#ask(what);
+      await this.#giveBack(isAffected);
+    });
+  }
+
+  #giveAllBack(): Promise<void> {
+    return this.#inTurn(() => {
+      if (this.#current) this.#unread.unshift(this.#current);
+      this.#current = undefined;
+      return this.#giveBack(() => true);
+    });
+  }
+
   /** They are read next. */
-  async #giveBack(records: Received[]): Promise<void> {
-    const first = new Map<string, PartitionOffset>();
-    for (const { topic, partition, message } of records) {
-      const of = `${topic} ${partition}`;
-      if (!first.has(of)) first.set(of, { topic, partition, offset: message.offset });
-    }
+  async #giveBack(isOne: (of: TopicPartition) => boolean): Promise<void> {
     // What is somebody else's by now is read there.
-    for (const offset of first.values()) await this.seek(offset).catch(() => {});
+    for (let first; (first = this.#unread.find(isOne));) {
+      this.#forgetUnread(first);
+      await this.#ask(seeking({ ...first, offset: first.message.offset })).catch(() => {});
+    }
+  }
+
+  #forgetUnread(of: TopicPartition): void {
+    this.#unread = this.#unread.filter(unread => !isSame(unread, of));
   }
 
   [Symbol.asyncIterator](): AsyncGenerator<Received, void, undefined> {
     return this.messages();
   }
 
-  /** All that it was given, or these. Rejects where they are somebody else's by now. */
+  /** All up to the message that is being read, that one too; or these. Rejects where they are somebody else's by now. */
   async commitOffsets(offsets?: PartitionOffset[]): Promise<void> {
-    await this.#ask({ commit: { offsets: offsets ?? null } });
+    // Nobody else waits for the coordinator.
+    const [kept] = await this.#inTurn(async () => [
+      this.#ask({ commit: { offsets: offsets ?? (await this.#given()) } }),
+    ]);
+    await kept;
   }
 
-  async seek({ topic, partition, offset }: Place): Promise<void> {
-    const to = offset === 'earliest' ? 'beginning' : offset === 'latest' ? 'end' : { offset };
-    await this.#ask({ seek: { partitions: [{ topic, partition }], to } });
+  /** Null: as the engine has it, which knows the leaders' epochs too. */
+  async #given(): Promise<PartitionOffset[] | null> {
+    if (this.#unread.length === 0 && !this.#polling) return null;
+    const all = await this.#assignment();
+    return all.flatMap(({ topic, partition, position: offset }) =>
+      offset === null ? [] : { topic, partition, offset },
+    );
   }
 
-  async pause(partitions: TopicPartition[]): Promise<void> {
-    await this.#ask({ pause: { partitions } });
+  /** The partition's next message is from there, whether or not this is waited for. */
+  seek(place: Place): Promise<void> {
+    return this.#inTurn(async () => {
+      await this.#ask(seeking(place));
+      this.#forgetUnread(place);
+      if (this.#current && isSame(this.#current, place)) this.#current = undefined;
+    });
+  }
+
+  pause(partitions: TopicPartition[]): Promise<void> {
+    return this.#change({ pause: { partitions } }, of => partitions.some(paused => isSame(paused, of)));
   }
 
   async resume(partitions: TopicPartition[]): Promise<void> {
-    await this.#ask({ resume: { partitions } });
+    await this.#inTurn(() => this.#ask({ resume: { partitions } }));
   }
 
-  async assignment(): Promise<Assigned[]> {
-    return (await this.#ask({ assignment: {} })) as Assigned[];
+  assignment(): Promise<Assigned[]> {
+    return this.#inTurn(() => this.#assignment());
+  }
+
+  async #assignment(): Promise<Assigned[]> {
+    return ((await this.#ask({ assignment: {} })) as Assigned[]).map(of => {
+      const position = this.#unread.find(unread => isSame(unread, of))?.message.offset;
+      if (position === undefined) return of;
+      return { ...of, position, lag: of.lag === null || of.position === null ? null : of.lag + of.position - position };
+    });
   }
 
   /** Ends the run behind the message that is being read. */
@@ -201,8 +260,8 @@ export class Consumer implements AsyncDisposable {
   async disconnect(): Promise<void> {
     await this.stop();
     // A loop over its messages may be in the middle of one, and may be who has called this.
-    await this.#busy.catch(() => {});
-    await this.#giveBack(this.#unread.splice(0));
+    await this.#polling?.catch(() => {});
+    await this.#giveAllBack();
     const client = await this.#client;
     this.#client = undefined;
     await client?.ask({ close: { withinMs: CLOSE_MS } });
@@ -220,4 +279,13 @@ export class Consumer implements AsyncDisposable {
   async #ask(what: object, signal?: AbortSignal): Promise<unknown> {
     return (await this.#opened()).ask(what, signal);
   }
+}
+
+function isSame(one: TopicPartition, other: TopicPartition): boolean {
+  return one.partition === other.partition && one.topic === other.topic;
+}
+
+function seeking({ topic, partition, offset }: Place): object {
+  const to = offset === 'earliest' ? 'beginning' : offset === 'latest' ? 'end' : { offset };
+  return { seek: { partitions: [{ topic, partition }], to } };
 }
