@@ -88,8 +88,10 @@ fn outcome(partition: &PartitionProduceResponse, batch: &SentBatch) -> Result<Ou
         // So old that the broker has forgotten where it is, but it is there.
         ErrorCode::DuplicateSequenceNumber => Outcome::Kept { base_offset: None, append_time: None },
         // The broker will know its log start in time.
-        ErrorCode::UnknownProducerId if batch.is_stamped && partition.log_start_offset == -1 => Outcome::Again(error),
-        ErrorCode::UnknownProducerId | ErrorCode::OutOfOrderSequenceNumber if batch.is_stamped => {
+        ErrorCode::UnknownProducerId if batch.producer.is_some() && partition.log_start_offset == -1 => {
+            Outcome::Again(error)
+        }
+        ErrorCode::UnknownProducerId | ErrorCode::OutOfOrderSequenceNumber if batch.producer.is_some() => {
             Outcome::Miscounted(error)
         }
         ErrorCode::ProducerFenced | ErrorCode::InvalidProducerIdMapping => Outcome::Fenced(error),

@@ -26,7 +26,10 @@ use std::collections::VecDeque;
 
 use kafka_wire::{InitProducerIdRequest, InitProducerIdResponse};
 
-use super::batch::{ProducerBatch, following};
+use super::{
+    batch::{ProducerBatch, following},
+    sender::SentBatch,
+};
 use crate::{
     client::{
         ClientError,
@@ -60,6 +63,15 @@ pub(super) struct Sequences {
     pub is_broken: bool,
     /// The leader that last kept a batch of this producer id, in whichever epoch, and so refuses what comes behind a gap.
     pub known_to: Option<LeaderEpoch>,
+}
+
+impl Sequences {
+    /// The answer to a batch that was given up may come when another producer id counts, or for a topic that is no more.
+    pub fn on_kept(&mut self, sent: &SentBatch) {
+        if self.counted.is_some_and(|(identity, topic)| (Some(identity.id), topic) == (sent.producer, sent.topic_id)) {
+            self.known_to = Some(sent.leader_epoch);
+        }
+    }
 }
 
 #[derive(Clone, Debug, Default)]

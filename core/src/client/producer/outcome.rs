@@ -31,8 +31,8 @@ impl Producer {
         match outcome {
             Outcome::Kept { base_offset, append_time } => {
                 self.has_moved = true;
-                if let Some(queue) = self.accumulator.queue(&sent.topic, sent.partition).filter(|_| sent.is_stamped) {
-                    queue.sequences.known_to = Some(sent.leader_epoch);
+                if let Some(queue) = self.accumulator.queue(&sent.topic, sent.partition) {
+                    queue.sequences.on_kept(sent);
                 }
                 let tickets = self.accumulator.remove(of, true).map(|batch| batch.tickets).unwrap_or_default();
                 self.past.push(ended(of, tickets.len(), Ok(base_offset)));

@@ -24,7 +24,7 @@ use crate::{
     config::producer::Acks,
     effect::{Address, Frame},
     error::ErrorCode,
-    ids::{LeaderEpoch, PartitionIndex, TopicId},
+    ids::{LeaderEpoch, PartitionIndex, ProducerId, TopicId},
     sorted::sort_by,
     time,
     wire::{
@@ -51,7 +51,8 @@ pub(super) struct SentBatch {
     pub leader_epoch: LeaderEpoch,
     pub partition: PartitionIndex,
     pub number: u64,
-    pub is_stamped: bool,
+    /// Of its stamp, if it had one.
+    pub producer: Option<ProducerId>,
 }
 
 /// The next batch of a partition.
@@ -143,12 +144,12 @@ impl Producer {
         let (mut sent, mut topics) = (Vec::new(), Vec::new());
         for next in next {
             let Some(batch) = self.admit(turn, next, &mut load) else { continue };
-            let (is_stamped, mut records) = (batch.stamp.is_some(), Frame::default());
+            let (producer, mut records) = (batch.stamp.map(|(stamp, _)| stamp.producer_id), Frame::default());
             batch.sealed().iter().for_each(|batch| batch.push_to(&mut records));
             push(&mut topics, next, records);
             let Next { topic, partition, number, place, .. } = next;
             let (topic, topic_id, leader_epoch) = (topic.clone(), place.topic_id, place.leader_epoch);
-            sent.push(SentBatch { topic, topic_id, leader_epoch, partition: *partition, number: *number, is_stamped });
+            sent.push(SentBatch { topic, topic_id, leader_epoch, partition: *partition, number: *number, producer });
         }
         let Some(acks) = load.acks else { return };
         self.has_moved = true;

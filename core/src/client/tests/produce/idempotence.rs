@@ -258,3 +258,19 @@ fn brokers_without_producer_ids_are_asked_in_turn() {
     assert_eq!(asked.len(), 4);
     assert!(asked[1..].windows(2).all(|pair| pair[0] != pair[1]), "{asked:?}");
 }
+
+#[test]
+fn a_late_answer_to_the_last_producer_id_does_not_say_that_the_next_is_known() {
+    let mut stage = Stage::new(Script::default());
+    (0..3).for_each(|_| stage.script.next(Api::Produce, Reaction::Silence));
+    stage.ask(to(1, "fenced"));
+    let call = ask(&mut stage, "given up");
+    stage.input(Input::Call(ClientCall::Cancel { call }));
+    let [fenced, late] = [0, 1].map(|index| stage.script.heard_of(Api::Produce)[index].clone());
+    let bytes = fenced.frame(&stage.script.refusal_of(&fenced, ErrorCode::ProducerFenced));
+    stage.input(Input::Bytes { connection: fenced.connection, bytes });
+    ask(&mut stage, "the first of the next id");
+    answer(&mut stage, &late);
+    ask(&mut stage, "it could overtake that");
+    assert_eq!(stage.script.heard_of(Api::Produce).len(), 3);
+}
