@@ -34,6 +34,7 @@ impl MetadataLog {
         {
             self.on_act(turn, dir, act);
         }
+        self.give_up_unwanted_snapshot(dir);
         self.read_on(turn, dir);
     }
 

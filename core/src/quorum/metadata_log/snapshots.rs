@@ -232,6 +232,15 @@ impl MetadataLog {
         }
     }
 
+    /// L11: the rest of one that is fetched no more never comes, and none of its own could be begun beside it.
+    pub(super) fn give_up_unwanted_snapshot(&mut self, dir: &mut LogDir) {
+        if let Some(Writing { snapshot, fetched: Some(_), is_finished: false, .. }) = self.snapshots.writing
+            && !self.quorum().is_some_and(|quorum| quorum.is_fetching(snapshot))
+        {
+            self.snapshots.give_up(dir);
+        }
+    }
+
     pub(super) fn on_snapshot_piece_kept(&mut self, turn: &mut Turn<'_>, dir: &mut LogDir, end: u64) {
         let Some(writing) = &self.snapshots.writing else { return };
         if writing.fetched.is_some() && writing.size == end && !writing.is_finished {

@@ -11,6 +11,8 @@ use crate::{
 };
 
 const SECOND: Duration = Duration::from_secs(1);
+/// Of a snapshot, in bytes.
+const LARGE: usize = 3 * super::READ_BYTES as usize;
 
 #[test]
 fn members_over_disks_commit_what_they_append() {
@@ -38,17 +40,50 @@ fn a_member_that_starts_again_has_what_was_committed() {
 /// Q8: who was away gets the snapshot that stands for what the leader keeps no more, then the records behind it.
 #[test]
 fn who_is_below_the_leaders_log_start_gets_its_snapshot() {
+    catch_up_by_a_snapshot(60_000);
+}
+
+/// No world has one so large. Its batches lie across the ends of pieces.
+#[test]
+fn a_large_snapshot_is_fetched_and_read_piece_by_piece() {
+    catch_up_by_a_snapshot(LARGE);
+}
+
+/// L11. As long as it counts as being written, the member takes no snapshot of its own.
+#[test]
+fn half_a_snapshot_goes_where_the_next_leader_has_the_records() {
+    let (mut net, leader, away) = behind_a_snapshot(LARGE);
+    let has_begun = (0..4_000).any(|_| {
+        net.run_for(SECOND / 1_000);
+        net.has_file(away, ".part")
+    });
+    net.cut_off(leader);
+    net.run_for(20 * SECOND);
+    assert!(has_begun && net.snapshots_loaded() == 0 && net.told_end(away) > net.log_start(leader));
+    assert!(net.take_snapshot(away));
+    net.run_for(SECOND);
+    assert!(!net.has_file(away, ".part"));
+}
+
+/// With the leader, and who is back just now.
+fn behind_a_snapshot(size: usize) -> (Net, usize, usize) {
     let mut net = Net::new(3, 3, Trouble::default());
     net.run_for(4 * SECOND);
     let leader = net.leader().expect("one leads");
     let away = (leader + 1) % 3;
     net.cut_off(away);
     net.run_for(4 * SECOND);
-    assert!(net.take_snapshot(leader));
+    assert!(net.take_snapshot_of(leader, size));
     net.run_for(2 * SECOND);
     let start = net.log_start(leader);
     assert!(start > net.told_end(away), "the log begins at {start}");
     net.heal();
+    (net, leader, away)
+}
+
+fn catch_up_by_a_snapshot(size: usize) {
+    let (mut net, leader, away) = behind_a_snapshot(size);
+    let start = net.log_start(leader);
     net.run_for(4 * SECOND);
     net.expect_converged("after the snapshot");
     assert!(net.log_start(away) >= start && net.snapshots_loaded() >= 1);

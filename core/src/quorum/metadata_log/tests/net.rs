@@ -193,6 +193,10 @@ impl Net {
         world.fault = Some((world.calls, Fault::Definite(StorageErrorKind::Aborted)));
     }
 
+    pub fn has_file(&self, member: usize, ending: &str) -> bool {
+        self.members[member].world.disk.names().iter().any(|name| name.ends_with(ending))
+    }
+
     /// Somebody else writes to the first file whose name ends so.
     pub fn damage(&mut self, member: usize, ending: &str, change: impl FnOnce(&mut Vec<u8>)) {
         let disk = &mut self.members[member].world.disk;
@@ -413,10 +417,15 @@ impl Net {
 
     /// Of what the owner knows. False: there is nothing new in it.
     pub fn take_snapshot(&mut self, member: usize) -> bool {
+        self.take_snapshot_of(member, 60_000)
+    }
+
+    /// Of about so many bytes.
+    pub fn take_snapshot_of(&mut self, member: usize, size: usize) -> bool {
         let image = self.members[member].image;
         let mut bytes = BytesMut::new();
         bytes.put_u64(image.digest);
-        let filling = Bytes::from(vec![7; 3_000]);
+        let filling = Bytes::from(vec![7; size / 20]);
         let taken = self.turn(member, |turn, dir, meta| {
             meta.begin_snapshot(turn, dir, image.end, 0)?;
             meta.add_to_snapshot(turn, dir, &[bytes.freeze()])?;
