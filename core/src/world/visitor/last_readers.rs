@@ -162,7 +162,9 @@ impl Visitor {
 
     /// Whether it has got further lately. That ends, since nobody writes any more.
     pub(in crate::world) fn is_reading_on(&self, now: Instant) -> bool {
-        self.unread.values().any(|reading| reading.got_on_at.is_some_and(|at| now.since(at) < READ_PATIENCE))
+        // Who comes upon damage is told so until its call's time is over.
+        let patience = READ_PATIENCE + self.options.api_timeout;
+        self.unread.values().any(|reading| reading.got_on_at.is_some_and(|at| now.since(at) < patience))
     }
 
     pub(in crate::world) fn has_read_all(&self) -> bool {
