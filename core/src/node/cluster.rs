@@ -189,12 +189,6 @@ impl Cluster {
         self.registration.as_ref().map(Registration::life)
     }
 
-    /// Of this run of the broker, as far as it is registered.
-    pub fn broker_epoch(&self) -> Option<BrokerEpoch> {
-        let registration = self.registration.as_ref()?;
-        Some(registration.broker_epoch()).filter(|epoch| *epoch >= 0)
-    }
-
     pub fn links(&self) -> &Links {
         &self.links
     }

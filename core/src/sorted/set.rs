@@ -37,10 +37,6 @@ impl<T> SortedSet<T> {
         self.iter().next_back()
     }
 
-    pub fn pop_first(&mut self) -> Option<T> {
-        self.0.pop_first().map(|(value, ())| value)
-    }
-
     pub fn retain(&mut self, mut keeps: impl FnMut(&T) -> bool) {
         self.0.retain(|value, ()| keeps(value));
     }

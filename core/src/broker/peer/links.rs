@@ -238,13 +238,6 @@ impl Links {
         self.links.iter().filter_map(of_link).min()
     }
 
-    pub fn close_all(&mut self, turn: &mut Turn<'_>) {
-        self.routes.keys().for_each(|&connection| turn.effects.push(Effect::Close { connection }));
-        self.routes.clear();
-        self.links.clear();
-        self.heard.clear();
-    }
-
     fn open(&mut self, route: Route) -> Option<&mut Connection> {
         match &mut self.links.get_mut(&route)?.state {
             State::Open(connection) => Some(connection),

@@ -111,10 +111,6 @@ impl Classic {
         self.phase == Phase::Empty
     }
 
-    pub fn since(&self) -> Timestamp {
-        self.since
-    }
-
     pub fn generation(&self) -> i32 {
         self.generation
     }
