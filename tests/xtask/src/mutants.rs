@@ -79,10 +79,10 @@ fn try_out(mutant: &Mutant) -> Result<String, String> {
     mutant.patch.apply(tree.path())?;
     build(&tree)?;
     let is_hidden = folder().join(format!("{}.equivalent.md", mutant.name)).exists();
-    match (watch(&tree, mutant)?, is_hidden) {
-        (End::Survived, true) => Ok(format!("survives {}, as its note says", mutant.trial())),
+    match (watch(&tree, mutant)?, is_hidden || mutant.killed_by == ["nothing"]) {
+        (End::Survived, true) => Ok(format!("survives {}, as it should", mutant.trial())),
         (End::Survived, false) => Err(format!("survived {}: {}", mutant.trial(), mutant.title)),
-        (End::Killed { code, world }, true) => Err(format!("{code} finds it in {world}, against what its note says")),
+        (End::Killed { code, world }, true) => Err(format!("{code} finds it in {world}, though it should do no harm")),
         (End::Killed { code, world }, false) if mutant.killed_by.contains(&code) => {
             Ok(format!("killed by {code} in {world}"))
         }
