@@ -24,9 +24,7 @@ impl<A> Controller<A> {
     /// The next thing that is due. Asked again, after its records were appended, until there is none. `has_room`: not only
     /// what was kept back for decisions.
     pub fn next_due(&mut self, now: Instant, has_room: bool) -> Option<Decision<()>> {
-        if !self.is_active() || !self.decider.has_room() {
-            return None;
-        }
+        self.check_ready().ok()?;
         if let Some(fenced) = self.fence_stale(now) {
             return Some(fenced);
         }
@@ -45,9 +43,8 @@ impl<A> Controller<A> {
     }
 
     pub fn next_deadline(&self) -> Option<Instant> {
-        if !self.is_active() {
-            return None;
-        }
+        // P2: one that has no room for a decision waits for a commit, not for a time that has come.
+        self.check_ready().ok()?;
         let options = &self.rules.options;
         let balance = options.balance_interval().map(|interval| self.rounds.balance + interval);
         let unclean = Some(self.rounds.unclean + options.unclean_interval);

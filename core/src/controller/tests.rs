@@ -331,3 +331,16 @@ fn what_a_node_goes_by_was_set_for_it_or_for_all_or_when_it_started() {
     assert_eq!(told(2, "t"), (Some(6), 7_000, Some(9)));
     assert_eq!(told(2, "u"), (Some(6), 1 << 30, Some(9)));
 }
+
+/// P2: a deadline that no turn moves has the host go round without a rest.
+#[test]
+fn a_controller_without_room_for_a_decision_waits_for_a_commit_and_for_no_time() {
+    let mut cluster = Cluster::new();
+    cluster.commits = false;
+    while cluster.controller.check_ready().is_ok() {
+        cluster.carry_out(Decision::new(vec![MetadataRecord::NoOp], ()));
+    }
+    assert_eq!(cluster.controller.next_deadline(), None);
+    cluster.controller.on_committed(cluster.log.len() as Offset);
+    assert!(cluster.controller.next_deadline().is_some());
+}

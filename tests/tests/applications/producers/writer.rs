@@ -198,6 +198,7 @@ impl Writer {
         self.ask_and_wait(cluster, commit);
         let is_kept = self.sent.range(from..).any(|(_, sent)| sent.kept.is_some());
         let is_committed = self.transactions.values().last().is_none_or(|last| last.is_committed == Some(true));
+        // One try more may not be enough for who has to find its leaders anew.
         assert!(is_kept && is_committed || self.config.retries == 1, "{cluster}: it works no more");
     }
 
