@@ -12,7 +12,7 @@ use crate::{
     error::ErrorCode,
     ids::TopicId,
     pattern::Pattern,
-    sorted::{SortedMap, SortedSet},
+    sorted::{SortedMap, SortedSet, sort},
     time::Instant,
 };
 
@@ -41,7 +41,7 @@ impl Subscription {
     /// Whether its records are wanted. A topic that is not named any more stays assigned until the group has heard of that
     /// (`SubscriptionState.isFetchableAndSubscribed`).
     pub(super) fn reads(&self, of: &NamedPartition, partition: &Partition) -> bool {
-        let is_left_out = matches!(self, Self::Topics(names) if !names.contains(&of.topic));
+        let is_left_out = matches!(self, Self::Topics(names) if names.binary_search(&of.topic).is_err());
         !(is_left_out || partition.is_paused || partition.is_revoked)
     }
 
@@ -92,7 +92,7 @@ impl Consumer {
     /// # Errors
     /// `InvalidGroupId` without `group.id`; `InvalidRegularExpression`, of which the other protocol's members hear from their
     /// coordinator.
-    pub fn subscribe(&mut self, now: Instant, to: Subscription) -> Result<(), ClientError> {
+    pub fn subscribe(&mut self, now: Instant, mut to: Subscription) -> Result<(), ClientError> {
         if to.is_shared() && self.options.config.group.is_empty() {
             return Err(ErrorCode::InvalidGroupId.into());
         }
@@ -104,6 +104,10 @@ impl Consumer {
         }
         if self.membership.standing == Standing::Refused {
             self.membership.standing = Standing::Outside;
+        }
+        // In order, since each turn looks up each partition's.
+        if let Subscription::Topics(names) = &mut to {
+            sort(names);
         }
         (self.subscription, self.membership.beat_at) = (to, now);
         Ok(())

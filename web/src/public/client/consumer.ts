@@ -130,15 +130,13 @@ export class Consumer implements AsyncDisposable {
     const either = signal ? AbortSignal.any([signal, stopping]) : stopping;
     try {
       for (;;) {
-        await this.#last;
-        if (either.aborted) return;
-        this.#current = this.#unread.shift();
-        if (this.#current) {
-          yield this.#current;
+        const { message, polling } = await this.#inTurn(async () => this.#next(either));
+        if (message) {
+          yield message;
           this.#current = undefined;
           continue;
         }
-        const polled = await (this.#polling = this.#poll(either));
+        const polled = await polling;
         if (!polled) return;
         if ('revoked' in polled) await this.#rebalance.revoked?.(polled.revoked);
         if ('assigned' in polled) await this.#rebalance.assigned?.(polled.assigned);
@@ -147,6 +145,13 @@ export class Consumer implements AsyncDisposable {
     } finally {
       await this.#giveAllBack();
     }
+  }
+
+  /** Neither, once it is called off. */
+  #next(signal: AbortSignal): { message?: Received; polling?: Promise<Polled | undefined> } {
+    if (signal.aborted) return {};
+    this.#current = this.#unread.shift();
+    return this.#current ? { message: this.#current } : { polling: (this.#polling = this.#poll(signal)) };
   }
 
   /** Nothing: the consumer or the cluster has ended. */
