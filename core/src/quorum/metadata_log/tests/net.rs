@@ -1,6 +1,7 @@
 //! Metadata logs over disks as weak as their contract, in virtual time. Every member's owner keeps a digest of the
 //! records it was told of, in order, which is the image; all must agree wherever they are.
 
+mod disks;
 mod image;
 mod trouble;
 mod voters;
@@ -10,15 +11,12 @@ use std::time::Duration;
 use bytes::{Buf, BufMut, Bytes, BytesMut};
 
 use crate::{
-    effect::{Input, StorageErrorKind},
+    effect::Input,
     error::ErrorCode,
     ids::*,
     log::{
         DirState, Identity, LogDir, Opened, layout,
-        tests::{
-            disk::Disk,
-            world::{Fault, World},
-        },
+        tests::{disk::Disk, world::World},
     },
     quorum::*,
     rng::Rng,
@@ -185,33 +183,6 @@ impl Net {
         self.trouble = Trouble { snapshot: self.trouble.snapshot, ..Trouble::default() };
         for member in &mut self.members {
             member.world.fault = None;
-        }
-    }
-
-    pub fn fail_next_commit(&mut self, member: usize) {
-        let world = &mut self.members[member].world;
-        world.fault = Some((world.calls, Fault::Definite(StorageErrorKind::Aborted)));
-    }
-
-    pub fn has_file(&self, member: usize, ending: &str) -> bool {
-        self.members[member].world.disk.names().iter().any(|name| name.ends_with(ending))
-    }
-
-    /// Somebody else writes to the first file whose name ends so.
-    pub fn damage(&mut self, member: usize, ending: &str, change: impl FnOnce(&mut Vec<u8>)) {
-        let disk = &mut self.members[member].world.disk;
-        let file = disk.names().into_iter().find(|name| name.ends_with(ending)).expect("there is such a file");
-        disk.damage(&file, change);
-    }
-
-    pub fn lose_power(&mut self, member: usize) {
-        let found = &mut self.members[member];
-        if found.running.take().is_some() {
-            let call = found.world.next_call().cloned();
-            let is_done = found.world.rng.below(2) == 0;
-            found.world.crash(call, is_done);
-            let down = 10_000 + self.rng.below(3_000_000);
-            self.after(down, Happening::Start { member });
         }
     }
 
