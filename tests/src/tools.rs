@@ -162,6 +162,15 @@ pub fn kept(
     Ok(home)
 }
 
+/// Has the doors do a part of a bench (`xtask/src/bench.rs`). Where they cannot they have said why, and this process ends.
+pub fn for_bench(part: &str) {
+    let mut cargo = Command::new(env!("CARGO"));
+    cargo.args(["run", "--quiet", "--package", "xtask", "--", "bench", part]);
+    if !cargo.current_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/..")).status().expect("cargo starts").success() {
+        std::process::exit(1);
+    }
+}
+
 /// A program that is there: where `variable` says, or on the path.
 ///
 /// # Errors

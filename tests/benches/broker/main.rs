@@ -20,7 +20,10 @@ use std::{os::unix::process::CommandExt, path::PathBuf, process::Command};
 
 use ottla_contract::PlainBroker;
 use ottla_core::host::MemoryStorage;
-use ottla_tests::host::{Host, Options, StorageOption};
+use ottla_tests::{
+    host::{Host, Options, StorageOption},
+    tools,
+};
 use tempfile::TempDir;
 
 use table::Table;
@@ -110,6 +113,7 @@ fn main() {
         Err(_) => println!("memory is given back between rounds"),
     }
     let words: Vec<String> = std::env::args().skip(1).filter(|word| !word.starts_with("--")).collect();
+    tools::for_bench("peers");
     let mut table = Table::new(words);
     for storage in [StorageKind::Memory, StorageKind::Files] {
         throughput::measure(&mut table, Server::Broker, storage);

@@ -1,6 +1,7 @@
 //! The doors of the project: `cargo play`, `cargo verify`, `cargo host` and `cargo sim`. They need Rust, Node and the package
 //! registries, and no Unix shell; what else they need they fetch, or say in one line what is missing.
 
+mod bench;
 mod host;
 mod mutants;
 mod play;
@@ -40,12 +41,15 @@ enum Door {
         #[arg(trailing_var_arg = true, allow_hyphen_values = true)]
         arguments: Vec<String>,
     },
+    /// What the benches of `cargo bench` ask for
+    Bench { part: bench::Part },
 }
 
 fn main() -> ExitCode {
     match Doors::parse().door {
         Door::Play(options) => play::play(&options),
         Door::Verify(options) => verify::verify(&options),
+        Door::Bench { part } => bench::bench(part),
         Door::Host { arguments } => host::hand_over_to("ottla-host", "the native host", &arguments),
         Door::Sim { arguments } if arguments.first().is_some_and(|first| first == "--mutants") => {
             mutants::mutants(&arguments[1..])
