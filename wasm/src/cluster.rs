@@ -91,7 +91,8 @@ struct Inner {
 struct Running {
     client: Rc<PageClient>,
     seats: Vec<Rc<Seat>>,
-    _lock: Option<WebLock>,
+    is_stopping: Cell<bool>,
+    lock: Option<Rc<WebLock>>,
 }
 
 impl Cluster {
@@ -136,7 +137,12 @@ impl Cluster {
         let is_stored = lock.is_some();
         let inner = Inner {
             reserve: (is_stored && brokers > 1).then(|| Reserve::new(&home.name)),
-            running: RefCell::new(Some(Running { client: Rc::new(client), seats: seats.clone(), _lock: lock })),
+            running: RefCell::new(Some(Running {
+                client: Rc::new(client),
+                seats: seats.clone(),
+                is_stopping: Cell::new(false),
+                lock: lock.map(Rc::new),
+            })),
             began: home.world.clock.millis(),
             home,
             gone: RefCell::new(None),
@@ -184,7 +190,7 @@ impl Cluster {
 
     /// A clean shutdown. The lock is let go of once it is over.
     pub async fn stop(&self) {
-        let seats = self.0.seats().unwrap_or_default();
+        let seats = self.0.dismiss_all();
         together::all(seats.iter().map(|seat| seat.ask(Question::Stop { with_all: true }))).await;
         self.kill();
     }
@@ -192,7 +198,7 @@ impl Cluster {
     /// The end, mid-air.
     pub fn kill(&self) {
         // Whoever still waits for a seat holds it, and its broker must not outlive the lock.
-        self.0.seats().iter().flatten().for_each(|seat| seat.end());
+        self.0.dismiss_all().iter().for_each(|seat| seat.end());
         drop(self.0.running.take());
     }
 
@@ -234,6 +240,14 @@ impl Inner {
 
     fn seats(&self) -> Result<Vec<Rc<Seat>>, Refusal> {
         Ok(self.running()?.seats.clone())
+    }
+
+    /// No broker starts from here on.
+    fn dismiss_all(&self) -> Vec<Rc<Seat>> {
+        let Ok(running) = self.running() else { return Vec::new() };
+        running.is_stopping.set(true);
+        running.seats.iter().for_each(|seat| seat.dismiss());
+        running.seats.clone()
     }
 
     fn client(&self) -> Result<Rc<PageClient>, Refusal> {

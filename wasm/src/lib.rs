@@ -77,7 +77,8 @@ impl LiveBroker {
     }
 }
 
-/// A cluster that runs here. Numbers come as any value: as numbers they would be cut to size on their way, and `undefined` be 0.
+/// A cluster that runs here. What callers give comes as any value, since the glue believes a signature: it cuts numbers to size,
+/// takes `undefined` for 0, and writes outside its allocation for a text that is none.
 #[wasm_bindgen]
 pub struct LiveCluster(Cluster);
 
@@ -95,9 +96,9 @@ impl LiveCluster {
     }
 
     #[wasm_bindgen(js_name = deleteTopic)]
-    pub fn delete_topic(&self, name: String) -> Promise {
+    pub fn delete_topic(&self, name: JsValue) -> Promise {
         let cluster = self.0.clone();
-        promise(async move { cluster.delete_topic(name).await })
+        promise(async move { cluster.delete_topic(from_js(name)?).await })
     }
 
     pub fn topics(&self) -> Promise {
@@ -111,21 +112,21 @@ impl LiveCluster {
         promise(async move { cluster.groups().await })
     }
 
-    pub fn configs(&self, topic: String) -> Promise {
+    pub fn configs(&self, topic: JsValue) -> Promise {
         let cluster = self.0.clone();
-        promise(async move { cluster.configs(topic).await })
+        promise(async move { cluster.configs(from_js(topic)?).await })
     }
 
     #[wasm_bindgen(js_name = alterConfigs)]
-    pub fn alter_configs(&self, topic: String, edits: JsValue) -> Promise {
+    pub fn alter_configs(&self, topic: JsValue, edits: JsValue) -> Promise {
         let cluster = self.0.clone();
-        promise(async move { cluster.alter_configs(topic, edits).await })
+        promise(async move { cluster.alter_configs(from_js(topic)?, edits).await })
     }
 
     #[wasm_bindgen(js_name = deleteRecords)]
-    pub fn delete_records(&self, topic: String, partition: JsValue, before: JsValue) -> Promise {
+    pub fn delete_records(&self, topic: JsValue, partition: JsValue, before: JsValue) -> Promise {
         let cluster = self.0.clone();
-        promise(async move { cluster.delete_records(topic, from_js(partition)?, from_js(before)?).await })
+        promise(async move { cluster.delete_records(from_js(topic)?, from_js(partition)?, from_js(before)?).await })
     }
 
     pub fn produce(&self, request: JsValue, signal: Option<AbortSignal>) -> Promise {
@@ -138,9 +139,9 @@ impl LiveCluster {
         promise(async move { cluster.fetch(request, signal).await })
     }
 
-    pub fn offset(&self, topic: String, partition: JsValue, at: JsValue) -> Promise {
+    pub fn offset(&self, topic: JsValue, partition: JsValue, at: JsValue) -> Promise {
         let cluster = self.0.clone();
-        promise(async move { cluster.offset(topic, from_js(partition)?, at).await })
+        promise(async move { cluster.offset(from_js(topic)?, from_js(partition)?, at).await })
     }
 
     pub fn status(&self) -> Promise {
@@ -149,9 +150,9 @@ impl LiveCluster {
     }
 
     /// What each broker is up to, and its replicas of `topic`.
-    pub fn brokers(&self, topic: Option<String>) -> Promise {
+    pub fn brokers(&self, topic: JsValue) -> Promise {
         let cluster = self.0.clone();
-        promise(async move { cluster.tell_brokers(topic.as_deref()).await })
+        promise(async move { cluster.tell_brokers(from_js::<Option<String>>(topic)?.as_deref()).await })
     }
 
     /// The newest records of the metadata log as that broker has it.
@@ -199,7 +200,7 @@ impl LiveCluster {
     #[wasm_bindgen(js_name = stopBroker)]
     pub fn stop_broker(&self, broker: JsValue) -> Promise {
         let cluster = self.0.clone();
-        promise(async move { cluster.stop_broker(from_js(broker)?).await })
+        promise(async move { cluster.stop_broker(from_js(broker)?).await.map(|()| JsValue::UNDEFINED) })
     }
 
     #[wasm_bindgen(js_name = startBroker)]
@@ -210,8 +211,8 @@ impl LiveCluster {
 
     /// From one broker to another nothing gets through, or everything again.
     #[wasm_bindgen(js_name = cutLink)]
-    pub fn cut_link(&self, from: JsValue, to: JsValue, is_cut: bool) -> Result<(), JsValue> {
-        Ok(self.0.cut_link(from_js(from)?, from_js(to)?, is_cut)?)
+    pub fn cut_link(&self, from: JsValue, to: JsValue, is_cut: JsValue) -> Result<(), JsValue> {
+        Ok(self.0.cut_link(from_js(from)?, from_js(to)?, from_js(is_cut)?)?)
     }
 
     /// What one broker sends another comes so many milliseconds late.

@@ -5,7 +5,7 @@ use wasm_bindgen::JsValue;
 
 use crate::error::Refusal;
 
-/// What a caller gave.
+/// What a caller gave. Names that `T` does not have are not seen, whatever `deny_unknown_fields` says: the package checks those.
 pub fn from_js<T: DeserializeOwned>(value: JsValue) -> Result<T, Refusal> {
     serde_wasm_bindgen::from_value(value).map_err(|why| Refusal::invalid(why.to_string()))
 }

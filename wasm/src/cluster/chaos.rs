@@ -21,7 +21,7 @@ const DELAY_MAX: u32 = 60_000;
 
 /// What is to be another. What is not named stays as it is.
 #[derive(Deserialize)]
-#[serde(rename_all = "camelCase", deny_unknown_fields)]
+#[serde(rename_all = "camelCase")]
 struct Changes {
     is_paused: Option<bool>,
     disk_delay_ms: Option<u32>,
@@ -63,6 +63,7 @@ impl Cluster {
 
     pub async fn trouble(&self, id: i32, changes: JsValue) -> Told {
         let (seat, changes) = (self.0.seat(id)?, from_js::<Changes>(changes)?);
+        self.check_not_stopping()?;
         let before = seat.troubles.get();
         let troubles = Troubles {
             is_paused: changes.is_paused.unwrap_or(before.is_paused),

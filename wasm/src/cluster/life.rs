@@ -1,5 +1,7 @@
 //! Brokers that end and start again while their cluster goes on.
 //!
+//! Orders may overlap, and the last one counts: a broker that is told to end while it starts does not come up.
+//!
 //! One whose log dir went offline is started again by itself, over the database as it is then. It serves only if that
 //! holds what the last one knew to be committed: a database that was emptied or replaced meanwhile (evicted, "Clear site
 //! data", deleted in another tab) is never gone on with. Where most of them are, the cluster is gone.
@@ -24,25 +26,37 @@ const AGAIN: f64 = 10_000.0;
 impl Cluster {
     /// Ends a broker mid-air. Its cluster goes on without it.
     pub fn kill_broker(&self, id: i32) -> Result<(), Refusal> {
-        self.0.seat(id)?.end();
+        let seat = self.0.seat(id)?;
+        seat.dismiss();
+        seat.end();
         Ok(())
     }
 
     /// A clean shutdown of one broker: others lead first what it leads, where they can.
-    pub async fn stop_broker(&self, id: i32) -> Told {
+    pub async fn stop_broker(&self, id: i32) -> Result<(), Refusal> {
         let seat = self.0.seat(id)?;
-        let stopped = seat.ask(Question::Stop { with_all: false }).await;
+        seat.dismiss();
+        // Refused only by one that has ended in another way.
+        let _ = seat.ask(Question::Stop { with_all: false }).await;
         seat.end();
-        stopped
+        Ok(())
     }
 
     /// A new process over what the last one left.
     pub async fn start_broker(&self, id: i32) -> Result<(), Refusal> {
         let seat = self.0.seat(id)?;
+        self.check_not_stopping()?;
         if seat.is_running() {
-            return Err(Refusal::invalid(format!("broker {id} runs")));
+            let how = if seat.is_dismissed.get() { "has not stopped yet" } else { "runs" };
+            return Err(Refusal::invalid(format!("broker {id} {how}")));
         }
-        self.start_again(&seat).await
+        seat.is_dismissed.set(false);
+        let starting = seat.starting.lock().await;
+        match seat.is_running() {
+            // By a start that was under way.
+            true => Ok(()),
+            false => self.start_holding(&seat, starting).await,
+        }
     }
 
     /// Starts every broker again whose log dir is offline.
@@ -62,21 +76,24 @@ impl Cluster {
         // One that waits for the others writes nothing, and learns only when they are there that its storage is gone.
         let starting = seat.starting.lock().await;
         match seat.figures().await.log_dir == "offline" || seat.trouble.borrow().is_some() {
-            true => self.start_holding(seat, starting).await,
+            true => {
+                self.check_not_stopping()?;
+                seat.is_dismissed.set(false);
+                self.start_holding(seat, starting).await
+            }
             false => Ok(()),
         }
     }
 
-    async fn start_again(&self, seat: &Rc<Seat>) -> Result<(), Refusal> {
-        let busy = || Refusal { retriable: true, ..Refusal::new("in-use", "it is being started") };
-        self.start_holding(seat, seat.starting.try_lock().ok_or_else(busy)?).await
-    }
-
     async fn start_holding(&self, seat: &Rc<Seat>, _starting: MutexGuard<'_, ()>) -> Result<(), Refusal> {
         self.check_not_gone()?;
+        seat.check_wanted()?;
+        // Recovery writes, and goes on where the cluster ends meanwhile: nobody else may have the database before it is over.
+        let _lock = self.0.running()?.lock.clone();
         seat.started.set(self.0.home.world.clock.millis());
         let started = self.start_in(seat).await;
         if let Err(why) = &started {
+            seat.check_wanted()?;
             seat.trouble.replace(Some(why.clone()));
         }
         started
@@ -98,8 +115,7 @@ impl Cluster {
         if let Some(missing) = missing {
             return Err(self.lose(seat, missing).await);
         }
-        // The cluster may have been stopped meanwhile.
-        self.0.seats()?;
+        seat.check_wanted()?;
         seat.take(process, found);
         // A new process is held by nobody; the disk and the clock are the ones that it had.
         let troubles = Troubles { is_paused: false, ..seat.troubles.get() };
@@ -115,6 +131,11 @@ impl Cluster {
         let offline = seat.ask(Question::Offline);
         watch(Rc::downgrade(&self.0), Rc::downgrade(seat), offline);
         seat.ask(Question::Ready).await.map(|_| ())
+    }
+
+    /// A broker that is started or paused now would keep the cluster from its clean end.
+    pub(super) fn check_not_stopping(&self) -> Result<(), Refusal> {
+        if self.0.running()?.is_stopping.get() { Err(Refusal::closed()) } else { Ok(()) }
     }
 
     pub(super) fn check_not_gone(&self) -> Result<(), Refusal> {
@@ -152,7 +173,7 @@ fn watch(inner: Weak<Inner>, seat: Weak<Seat>, offline: impl Future<Output = Tol
     spawn_local(async move {
         let told = offline.await;
         let (Some(inner), Some(seat)) = (inner.upgrade(), seat.upgrade()) else { return };
-        if Some(seat.run.get()) != run || !seat.is_running() {
+        if Some(seat.run.get()) != run || !seat.is_running() || seat.is_dismissed.get() {
             return;
         }
         match told {
@@ -164,9 +185,11 @@ fn watch(inner: Weak<Inner>, seat: Weak<Seat>, offline: impl Future<Output = Tol
                 seat.trouble.replace(Some(why));
             }
         }
-        if inner.home.world.clock.millis() - seat.started.get() > AGAIN {
+        if inner.home.world.clock.millis() - seat.started.get() > AGAIN
+            && let Some(starting) = seat.starting.try_lock()
+        {
             // What kept it from opening is in the status; the page may ask again.
-            let _ = Cluster(inner).start_again(&seat).await;
+            let _ = Cluster(inner).start_holding(&seat, starting).await;
         }
     });
 }

@@ -13,7 +13,7 @@ pub const SIZES: [u16; 2] = [1, BROKERS];
 pub const BROKERS: u16 = 3;
 
 #[derive(Clone, Debug, Deserialize)]
-#[serde(rename_all = "camelCase", deny_unknown_fields, default)]
+#[serde(rename_all = "camelCase", default)]
 pub struct StartOptions {
     pub name: String,
     pub storage: StorageKind,

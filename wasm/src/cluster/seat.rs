@@ -18,6 +18,8 @@ pub struct Seat {
     process: RefCell<Option<Process>>,
     /// What kept the last one from starting, or from starting again.
     pub trouble: RefCell<Option<Refusal>>,
+    /// Its last order was to end. A start that is under way comes to nothing.
+    pub is_dismissed: Cell<bool>,
     /// How many processes there were.
     pub run: Cell<u32>,
     /// What it kept is not there any more.
@@ -48,6 +50,7 @@ impl Seat {
             id,
             process: RefCell::default(),
             trouble: RefCell::default(),
+            is_dismissed: Cell::new(false),
             run: Cell::new(0),
             troubles: Cell::default(),
             is_lost: Cell::new(false),
@@ -91,6 +94,19 @@ impl Seat {
         self.found.borrow().as_ref().map(|found| found.cluster_id.clone())
     }
 
+    /// No broker is wanted here, so it is no trouble that none runs.
+    pub fn dismiss(&self) {
+        self.is_dismissed.set(true);
+        self.trouble.take();
+    }
+
+    pub fn check_wanted(&self) -> Result<(), Refusal> {
+        match self.is_dismissed.get() {
+            true => Err(Refusal::new("aborted", format!("broker {} was told to end before it served", self.id))),
+            false => Ok(()),
+        }
+    }
+
     /// The end, mid-air.
     pub fn end(&self) {
         if let Some(process) = &*self.process.borrow() {
@@ -98,15 +114,15 @@ impl Seat {
         }
     }
 
-    /// What the next broker here has to find in storage. One that was ended with its Worker took what it knew along: then
-    /// it is what it had found itself, but for ends of logs, which may have been cut since.
+    /// What the next broker here has to find in storage. One that has stopped, or was ended with its Worker, took what it knew
+    /// along: then it is what it had found itself, but for ends of logs, which may have been cut since.
     pub async fn committed(&self) -> Option<Committed> {
         let known: Result<Option<Committed>, _> = told(self.ask(Question::Committed)).await;
         let without_ends = |found| Committed { ends: Vec::new(), ..found };
-        match known {
-            Ok(known) if self.may_be_shorter.get() => known.map(without_ends),
-            Ok(known) => known,
-            Err(_) => self.found.borrow().clone().map(without_ends),
+        match known.ok().flatten() {
+            Some(known) if self.may_be_shorter.get() => Some(without_ends(known)),
+            Some(known) => Some(known),
+            None => self.found.borrow().clone().map(without_ends),
         }
     }
 

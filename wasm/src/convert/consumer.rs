@@ -25,14 +25,13 @@ use super::{
 };
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
 struct JsPartition {
     topic: String,
     partition: PartitionIndex,
 }
 
 #[derive(Deserialize)]
-#[serde(rename_all = "camelCase", rename_all_fields = "camelCase", deny_unknown_fields)]
+#[serde(rename_all = "camelCase", rename_all_fields = "camelCase")]
 enum JsAsked {
     Subscribe { topics: Vec<String> },
     Pattern { regex: String },
@@ -62,7 +61,7 @@ enum JsSeekTo {
 }
 
 #[derive(Serialize, Deserialize)]
-#[serde(rename_all = "camelCase", deny_unknown_fields)]
+#[serde(rename_all = "camelCase")]
 struct JsOffset {
     topic: String,
     partition: PartitionIndex,

@@ -1,11 +1,12 @@
 //! A plain object, or a `Map`, of values by name.
 
-use std::{fmt, marker::PhantomData};
-
+use js_sys::{Array, Map, Object};
 use serde::{
     Deserialize, Deserializer,
-    de::{MapAccess, Visitor},
+    de::{DeserializeOwned, Error},
 };
+use serde_wasm_bindgen::{from_value, preserve};
+use wasm_bindgen::{JsCast, JsValue};
 
 /// In JavaScript's order, in which no name is there twice.
 #[derive(Clone, Debug)]
@@ -17,26 +18,24 @@ impl<V> Default for Pairs<V> {
     }
 }
 
-impl<'de, V: Deserialize<'de>> Deserialize<'de> for Pairs<V> {
+/// Not by `deserialize_map`, which takes whatever an array holds for a pair: at a `null` JavaScript throws through the module.
+impl<'de, V: DeserializeOwned> Deserialize<'de> for Pairs<V> {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        deserializer.deserialize_map(Entries(PhantomData))
+        let entries = entries(&preserve::deserialize(deserializer)?);
+        let pair = |entry: JsValue| {
+            let entry: Array = entry.unchecked_into();
+            let name: String = from_value(entry.get(0)).map_err(D::Error::custom)?;
+            let value = from_value(entry.get(1)).map_err(|_| D::Error::custom(format!("`{name}` takes a text")))?;
+            Ok((name, value))
+        };
+        let entries = entries.ok_or_else(|| D::Error::custom("expected an object of values by name"))?;
+        entries.iter().map(pair).collect::<Result<_, _>>().map(Self)
     }
 }
 
-struct Entries<V>(PhantomData<V>);
-
-impl<'de, V: Deserialize<'de>> Visitor<'de> for Entries<V> {
-    type Value = Pairs<V>;
-
-    fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("values by name")
+fn entries(of: &JsValue) -> Option<Array> {
+    if of.is_instance_of::<Map>() {
+        return Some(Array::from(of));
     }
-
-    fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> Result<Pairs<V>, A::Error> {
-        let mut pairs = Vec::new();
-        while let Some(pair) = map.next_entry()? {
-            pairs.push(pair);
-        }
-        Ok(Pairs(pairs))
-    }
+    (of.is_object() && matches!(js_sys::try_iter(of), Ok(None))).then(|| Object::entries(of.unchecked_ref()))
 }

@@ -18,7 +18,7 @@ use wasm_bindgen::{JsCast, JsValue};
 use super::Pairs;
 
 #[derive(Deserialize)]
-#[serde(rename_all = "camelCase", deny_unknown_fields)]
+#[serde(rename_all = "camelCase")]
 struct JsTopic {
     name: String,
     partitions: Option<i32>,
@@ -43,7 +43,7 @@ pub fn alter_configs(topic: String, edits: JsValue) -> Result<Question, Refusal>
 }
 
 #[derive(Deserialize)]
-#[serde(rename_all = "camelCase", deny_unknown_fields)]
+#[serde(rename_all = "camelCase")]
 struct JsFetch {
     topic: String,
     partition: i32,
@@ -78,7 +78,6 @@ pub fn offset_at(at: &JsValue) -> Result<OffsetAt, Refusal> {
 }
 
 #[derive(Deserialize)]
-#[serde(deny_unknown_fields)]
 struct JsBatch {
     topic: String,
     partition: i32,
@@ -88,7 +87,6 @@ struct JsBatch {
 }
 
 #[derive(Deserialize)]
-#[serde(deny_unknown_fields)]
 struct JsRecord {
     #[serde(default, with = "serde_wasm_bindgen::preserve")]
     key: JsValue,
@@ -109,7 +107,6 @@ pub fn produce(request: JsValue) -> Result<Question, Refusal> {
 }
 
 #[derive(Deserialize)]
-#[serde(deny_unknown_fields)]
 struct JsSend {
     messages: Vec<JsMessages>,
     compression: Option<String>,
@@ -118,7 +115,6 @@ struct JsSend {
 
 /// Of one topic. `None`: their producer chooses the partition.
 #[derive(Deserialize)]
-#[serde(deny_unknown_fields)]
 struct JsMessages {
     topic: String,
     partition: Option<i32>,

@@ -165,7 +165,7 @@ async function check(native: Native, file: Blob): Promise<About> {
   try {
     for await (const { header, body } of entries(file)) {
       const { name, size, type } = header;
-      if (about === undefined) about = readAbout(name, size, await new Response(body).text());
+      if (about === undefined) about = await readAbout(name, size, body);
       else {
         native.checkFileName(placeOf(about, name).name);
         checksum.file(name);
@@ -189,12 +189,12 @@ async function check(native: Native, file: Blob): Promise<About> {
   return about;
 }
 
-function readAbout(name: string, size: number, text: string): About {
+async function readAbout(name: string, size: number, body: ReadableStream<Uint8Array>): Promise<About> {
   const words = 'it was not exported by Ottla';
   if (name !== ABOUT || size > ABOUT_BYTES_MAX) throw badFile(words);
   let about: Partial<About> | null;
   try {
-    about = JSON.parse(text) as Partial<About> | null;
+    about = (await new Response(body).json()) as Partial<About> | null;
   } catch {
     throw badFile(words);
   }

@@ -1,6 +1,7 @@
 /** Removing a cluster, which needs no engine: nobody may have it open, and then its databases go. */
 
 import { OttlaError } from '../public/error.js';
+import { invalid } from './given.js';
 
 /** How long a page that was just reloaded may need to let go of what it had open. */
 const PATIENCE_MS = 1_000;
@@ -31,9 +32,7 @@ export async function released(name: string): Promise<void> {
 }
 
 export async function removeCluster(name: string): Promise<void> {
-  if (!/^[a-z0-9-]{1,64}$/.test(name)) {
-    throw new OttlaError('INVALID_REQUEST', "a cluster's name is 1 to 64 of a-z, 0-9 and '-'", { kafkaCode: 42 });
-  }
+  if (!/^[a-z0-9-]{1,64}$/.test(name)) throw invalid("a cluster's name is 1 to 64 of a-z, 0-9 and '-'");
   const locks = (globalThis.navigator as Partial<Navigator> | undefined)?.locks;
   if (!locks || typeof indexedDB === 'undefined') throw new OttlaError('no-storage');
   await released(name);

@@ -9,6 +9,7 @@
 
 import { OttlaError } from '../public/error.js';
 import type { Ended } from '../public/types.js';
+import { invalid } from './given.js';
 import { fromEngine, type CallName, type FromEngine, type Port, type Refused, type ToEngine } from './protocol.js';
 import { trustedScript } from './trusted.js';
 
@@ -118,7 +119,13 @@ export class Engine {
     if (signal?.aborted) return Promise.reject(new OttlaError('aborted'));
     const id = this.#next++;
     const answered = new Promise((resolve, reject) => this.#waiting.set(id, { resolve, reject, onProgress }));
-    this.#send({ id, call, args }, transfer);
+    try {
+      this.#send({ id, call, args }, transfer);
+    } catch (why) {
+      // A function or a proxy does not go from one thread to another.
+      this.#waiting.get(id)?.reject(invalid(String(why)));
+      this.#waiting.delete(id);
+    }
     if (!signal) return answered;
     const cancel = () => this.#send({ cancel: id });
     signal.addEventListener('abort', cancel, { once: true });

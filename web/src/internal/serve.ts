@@ -5,7 +5,6 @@ import { BrokerWorkers } from './broker-workers.js';
 import { Labs } from './labs.js';
 import { loadNative, loadNativeLabs } from './native.js';
 import type { Native, NativeBroker, NativeCluster, NativeConnection, NativeLabs } from './native.js';
-import { checkCounts } from './new-topic.js';
 import { isLabCall, refusedOf, toEngine } from './protocol.js';
 import type { CallName, FromEngine, LabCallName, Port } from './protocol.js';
 import { ServedClients } from './serve-clients.js';
@@ -156,8 +155,6 @@ class Serving {
       case 'reopen':
         return cluster[call]();
       case 'createTopic':
-        checkCounts(first);
-        return cluster.createTopic(first);
       case 'deleteTopic':
       case 'configs':
       case 'brokers':

@@ -1,6 +1,7 @@
 /** An engine for a page, which knows where the Worker's script is. */
 
-import type { ClusterOptions } from '../public/types.js';
+import { OttlaError } from '../public/error.js';
+import type { ClusterOptions, LabOptions } from '../public/types.js';
 import { Engine } from './engine.js';
 import type { ToEngine } from './protocol.js';
 import workerUrl from './worker.ts?worker&url';
@@ -8,8 +9,29 @@ import workerUrl from './worker.ts?worker&url';
 /** The package's own module of live clusters, compiled: whoever starts a cluster for each test waits for that once. */
 let compiled: unknown;
 
+/** What `open` makes in an engine of its own. The engine ends where that fails, or is called off. */
+export async function inNewEngine<T>(
+  module: 'live' | 'lab',
+  { wasm, signal }: ClusterOptions | LabOptions,
+  open: (engine: Engine) => Promise<T>,
+): Promise<T> {
+  if (signal?.aborted) throw new OttlaError('aborted');
+  const engine = await startEngine(module, wasm);
+  const abort = () => engine.end({ reason: 'killed' }, new OttlaError('aborted'));
+  signal?.addEventListener('abort', abort, { once: true });
+  try {
+    if (signal?.aborted) throw new OttlaError('aborted');
+    return await open(engine);
+  } catch (error) {
+    engine.end({ reason: 'stopped' });
+    throw signal?.aborted ? new OttlaError('aborted') : error;
+  } finally {
+    signal?.removeEventListener('abort', abort);
+  }
+}
+
 /** An engine that has its module: of live clusters, or of labs. In this thread where no Worker can be had. */
-export async function startEngine(module: 'live' | 'lab', wasm?: ClusterOptions['wasm']): Promise<Engine> {
+async function startEngine(module: 'live' | 'lab', wasm?: ClusterOptions['wasm']): Promise<Engine> {
   const worker = await Engine.inWorker(workerUrl, 'ottla');
   const engine = worker ?? (await here());
   if (worker && module === 'live' && wasm === undefined) {

@@ -4,9 +4,10 @@ import { RawConnection } from '../internal/connection.js';
 import type { Engine } from '../internal/engine.js';
 import { expectRelease, released, removeCluster } from '../internal/database.js';
 import { Clients } from '../internal/clients.js';
+import { checkNames, checkRecords, checkTopic, RECORD, type Names } from '../internal/given.js';
 import type { About } from '../internal/protocol.js';
 import { Kafka, type KafkaOptions } from './client/kafka.js';
-import { startEngine } from '../internal/start-engine.js';
+import { inNewEngine } from '../internal/start-engine.js';
 import { OttlaError } from './error.js';
 import type {
   ClusterOptions,
@@ -26,6 +27,19 @@ import type {
   Topic,
   Trace,
 } from './types.js';
+
+const OPTIONS: Names<ClusterOptions> = {
+  name: 1,
+  storage: 1,
+  durability: 1,
+  open: 1,
+  brokers: 1,
+  workers: 1,
+  config: 1,
+  wasm: 1,
+  onRecovery: 1,
+  signal: 1,
+};
 
 export class Cluster implements AsyncDisposable {
   readonly name: string;
@@ -53,8 +67,9 @@ export class Cluster implements AsyncDisposable {
   }
 
   /** Opens the cluster of the name, made if it is missing. Kept once its brokers serve. */
-  static start(options: ClusterOptions = {}): Promise<Cluster> {
-    return Cluster.#open(options, (engine, plain) => engine.call('start', [plain], listening(options)));
+  static async start(options: ClusterOptions = {}): Promise<Cluster> {
+    checkNames('options', options, OPTIONS);
+    return Cluster.#open('start', [], options);
   }
 
   /** Removes a cluster and all it holds. It must not be open in any tab. */
@@ -63,31 +78,22 @@ export class Cluster implements AsyncDisposable {
   }
 
   /** A cluster made of a file that `export` gave. */
-  static import(file: Blob, options: ImportOptions = {}): Promise<Cluster> {
-    const { replace = false } = options;
-    return Cluster.#open(options, (engine, plain) => engine.call('import', [file, replace, plain], listening(options)));
+  static async import(file: Blob, options: ImportOptions = {}): Promise<Cluster> {
+    checkNames('options', options, { ...OPTIONS, replace: 1 });
+    const { replace = false, ...others } = options;
+    return Cluster.#open('import', [file, replace], others);
   }
 
-  static async #open(
-    options: ImportOptions,
-    open: (engine: Engine, plain: object) => Promise<unknown>,
-  ): Promise<Cluster> {
-    options.signal?.throwIfAborted();
-    const { wasm, signal, onRecovery: _, replace: __, ...plain } = options;
-    const [engine] = await Promise.all([startEngine('live', wasm), released(options.name ?? 'default')]);
-    const abort = () => engine.end({ reason: 'killed' }, new OttlaError('aborted'));
-    signal?.addEventListener('abort', abort, { once: true });
-    try {
-      return new Cluster(engine, (await open(engine, withoutUndefined(plain))) as About);
-    } catch (error) {
-      engine.end({ reason: 'stopped' });
-      throw error;
-    } finally {
-      signal?.removeEventListener('abort', abort);
-    }
+  static #open(how: 'start' | 'import', args: unknown[], options: ClusterOptions): Promise<Cluster> {
+    const { wasm: _, signal: __, onRecovery: onProgress, ...plain } = options;
+    return inNewEngine('live', options, async engine => {
+      await released(options.name ?? 'default');
+      return new Cluster(engine, (await engine.call(how, [...args, withoutUndefined(plain)], { onProgress })) as About);
+    });
   }
 
   async createTopic(topic: NewTopic): Promise<void> {
+    checkTopic(topic);
     await this.#engine.call('createTopic', [topic]);
   }
 
@@ -121,11 +127,17 @@ export class Cluster implements AsyncDisposable {
    * The records are kept, or refused, as one batch. After a time-out, an abort or KAFKA_STORAGE_ERROR it is unknown which, as in
    * Kafka: a batch that was under way may still be read later. Records that join a waiting batch time out with it.
    */
-  async produce({ signal, ...batch }: ProduceRequest): Promise<Produced> {
+  async produce(request: ProduceRequest): Promise<Produced> {
+    checkNames('a batch', request, { topic: 1, partition: 1, records: 1, compression: 1, acks: 1, signal: 1 });
+    checkRecords(request.records, RECORD);
+    const { signal, ...batch } = request;
     return (await this.#engine.call('produce', [batch], { signal })) as Produced;
   }
 
-  async fetch({ signal, ...from }: FetchRequest): Promise<Fetched> {
+  async fetch(request: FetchRequest): Promise<Fetched> {
+    const limits = { maxBytes: 1, maxWaitMs: 1, minBytes: 1 } as const;
+    checkNames('a fetch', request, { topic: 1, partition: 1, offset: 1, ...limits, signal: 1 });
+    const { signal, ...from } = request;
     return (await this.#engine.call('fetch', [from], { signal })) as Fetched;
   }
 
@@ -163,7 +175,7 @@ export class Cluster implements AsyncDisposable {
     await this.#engine.call('stopBroker', [broker]);
   }
 
-  /** Starts a broker again, over what it left. Done once it serves. */
+  /** Starts a broker again, over what it left. Done once it serves; 'aborted' where it is stopped or killed before. */
   async startBroker(broker: number): Promise<void> {
     await this.#engine.call('startBroker', [broker]);
   }
@@ -180,6 +192,7 @@ export class Cluster implements AsyncDisposable {
 
   /** Puts a broker through something, or ends that. What is not named stays as it is. */
   async trouble(broker: number, changes: Partial<BrokerTroubles>): Promise<void> {
+    checkNames('troubles', changes, { isPaused: 1, diskDelayMs: 1, isDiskFull: 1, clockAheadMs: 1 });
     await this.#engine.call('trouble', [broker, changes]);
   }
 
@@ -237,9 +250,4 @@ export class Cluster implements AsyncDisposable {
 /** The engine tells a value that is missing from one that is wrong by its being there. */
 function withoutUndefined(options: object): object {
   return Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined));
-}
-
-/** What a start hears of, besides its answer. */
-function listening({ signal, onRecovery }: ClusterOptions) {
-  return { signal, onProgress: onRecovery };
 }

@@ -2,7 +2,7 @@
 
 import type { Engine } from '../internal/engine.js';
 import type { LabCallName } from '../internal/protocol.js';
-import { startEngine } from '../internal/start-engine.js';
+import { inNewEngine } from '../internal/start-engine.js';
 import { OttlaError } from './error.js';
 import type { LabEvent, LabLog, LabOptions, LabState, LabUntil, MetadataRecord } from './types.js';
 
@@ -28,19 +28,10 @@ export class Lab implements AsyncDisposable {
   }
 
   /** A scenario or a journal. Rejects with 'bad-scenario', whose detail says which line is wrong and why. */
-  static async open(text: string, options: LabOptions = {}): Promise<Lab> {
-    options.signal?.throwIfAborted();
-    const engine = await startEngine('lab', options.wasm);
-    const abort = () => engine.end({ reason: 'killed' }, new OttlaError('aborted'));
-    options.signal?.addEventListener('abort', abort, { once: true });
-    try {
-      return new Lab({ engine, open: 0 }, (await engine.call('labOpen', [text])) as number);
-    } catch (error) {
-      engine.end({ reason: 'stopped' });
-      throw error;
-    } finally {
-      options.signal?.removeEventListener('abort', abort);
-    }
+  static open(text: string, options: LabOptions = {}): Promise<Lab> {
+    const open = async (engine: Engine) =>
+      new Lab({ engine, open: 0 }, (await engine.call('labOpen', [text])) as number);
+    return inNewEngine('lab', options, open);
   }
 
   state(): Promise<LabState> {

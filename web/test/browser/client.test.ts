@@ -179,6 +179,22 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
     expect(found).toBe(2);
   });
 
+  test('who connects and then subscribes from the beginning reads from there, and can send on what it has read', async () => {
+    const found = await tab.look(`${OPEN}
+      await producer.send({ topic: 't', messages: [{ value: 'early', partition: 0 }] });
+      const consumer = kafka.consumer({ groupId: 'g' });
+      await consumer.connect();
+      await consumer.subscribe({ topics: ['t'], fromBeginning: true });
+      for await (const { message } of consumer.messages({ signal: AbortSignal.timeout(30_000) })) {
+        await producer.send({ topic: 't', messages: [{ ...message, partition: 1 }] });
+        break;
+      }
+      const copied = await values(cluster, 't', 1);
+      await cluster.stop();
+      return copied;`);
+    expect(found).toEqual(['early']);
+  });
+
   test('flush and disconnect wait for what was sent just before them', async () => {
     const found = await tab.look(`${OPEN}
       const slow = kafka.producer({ config: { 'linger.ms': '60000' } });

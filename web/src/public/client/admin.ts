@@ -1,6 +1,7 @@
 /** What an administrator asks of topics and groups. */
 
 import type { Clients } from '../../internal/clients.js';
+import { checkTopic } from '../../internal/given.js';
 import type { Group, NewTopic, Topic, TopicPartition } from '../types.js';
 import type { PartitionOffset } from './consumer.js';
 
@@ -11,6 +12,7 @@ export class Admin {
   ) {}
 
   async createTopics({ topics }: { topics: NewTopic[] }): Promise<void> {
+    topics.forEach(checkTopic);
     for (const topic of topics) await this.clients.call('createTopic', [topic]);
   }
 

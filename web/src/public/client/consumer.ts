@@ -1,6 +1,7 @@
 /** Reads topics together with the other members of its group, by KIP-848 unless its 'group.protocol' is 'classic'. */
 
 import type { Clients, EngineClient } from '../../internal/clients.js';
+import { checkNames } from '../../internal/given.js';
 import { OttlaError } from '../error.js';
 import type { ClusterOptions, StoredRecord, Topic, TopicPartition } from '../types.js';
 
@@ -80,16 +81,19 @@ export class Consumer implements AsyncDisposable {
 
   /** Rejects with INVALID_CONFIG for configs that Kafka's consumer does not take. */
   async connect(): Promise<void> {
-    await this.#opened();
+    // Only tried: `subscribe`, which comes after this in kafkajs, may have a config to add.
+    await (await this.#open()).end();
   }
 
   /**
    * In place of what it was subscribed to. An expression stands for the topics that match it now: a RegExp, or
-   * whatever else has its `test`. `fromBeginning`, which only counts before it has connected, is 'auto.offset.reset=earliest'.
+   * whatever else has its `test`. `fromBeginning`, which is 'auto.offset.reset=earliest', counts where it has done no more than
+   * connect.
    */
   async subscribe(
     to: { topics: (string | Pick<RegExp, 'test'>)[]; fromBeginning?: boolean } & Rebalance,
   ): Promise<void> {
+    checkNames('a subscription', to, { topics: 1, fromBeginning: 1, assigned: 1, revoked: 1, lost: 1 });
     const { topics, fromBeginning, ...rebalance } = to;
     if (fromBeginning !== undefined) this.#config['auto.offset.reset'] = fromBeginning ? 'earliest' : 'latest';
     const known = topics.some(topic => typeof topic !== 'string')
@@ -106,7 +110,9 @@ export class Consumer implements AsyncDisposable {
   }
 
   /** Has each message read by `eachMessage`. Kept once it has begun; how it ends is for `stopped` to tell. */
-  async run({ eachMessage, signal }: RunOptions): Promise<void> {
+  async run(options: RunOptions): Promise<void> {
+    checkNames('a run', options, { eachMessage: 1, signal: 1 });
+    const { eachMessage, signal } = options;
     if (this.#isRunning) throw new OttlaError('in-use', 'this consumer runs');
     this.#isRunning = true;
     this.#ran = this.#each(eachMessage, signal).finally(() => (this.#isRunning = false));
@@ -277,12 +283,12 @@ export class Consumer implements AsyncDisposable {
     return this.disconnect();
   }
 
-  #opened(): Promise<EngineClient> {
-    return (this.#client ??= this.#clients.open('consumer', this.#clientId, this.#config));
+  #open(): Promise<EngineClient> {
+    return this.#clients.open('consumer', this.#clientId, this.#config);
   }
 
   async #ask(what: object, signal?: AbortSignal): Promise<unknown> {
-    return (await this.#opened()).ask(what, signal);
+    return (await (this.#client ??= this.#open())).ask(what, signal);
   }
 }
 

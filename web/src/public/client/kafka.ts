@@ -9,6 +9,7 @@
  */
 
 import type { Clients } from '../../internal/clients.js';
+import { checkNames } from '../../internal/given.js';
 import { Admin } from './admin.js';
 import { Consumer, type ConsumerOptions } from './consumer.js';
 import { Producer, type ProducerOptions } from './producer.js';
@@ -28,10 +29,12 @@ export class Kafka {
   }
 
   producer(options: ProducerOptions = {}): Producer {
+    checkNames('a producer', options, { config: 1 });
     return new Producer(this.#clients, this.#clientId, options);
   }
 
   consumer(options: ConsumerOptions = {}): Consumer {
+    checkNames('a consumer', options, { groupId: 1, config: 1 });
     return new Consumer(this.#clients, this.#clientId, options);
   }
 

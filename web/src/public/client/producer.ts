@@ -1,6 +1,7 @@
 /** Sends records: partitioned, gathered in batches and sent again as Kafka's own producer does. */
 
 import type { Clients, EngineClient, NewMessage, TransactionStep } from '../../internal/clients.js';
+import { checkNames, checkRecords, RECORD } from '../../internal/given.js';
 import type { ClusterOptions, NewRecord, Pipeline, ProduceRequest } from '../types.js';
 
 export interface ProducerOptions {
@@ -52,6 +53,8 @@ export class Producer implements AsyncDisposable {
     signal,
     ...options
   }: { topicMessages: { topic: string; messages: Message[] }[] } & SendOptions): Promise<Sent[]> {
+    checkNames<SendOptions>('options', options, { acks: 1, compression: 1, signal: 1 });
+    for (const { messages } of topicMessages) checkRecords(messages, { ...RECORD, partition: 1 });
     const messages = topicMessages.flatMap(({ topic, messages }) =>
       messages.map(({ partition, ...record }): NewMessage => {
         return { topic, record, ...(partition === undefined ? {} : { partition }) };

@@ -1,0 +1,65 @@
+/** A live cluster under calls at random (decision 30). `OTTLA_SEEDS=100..200` takes those seeds. */
+
+import { describe, expect, test } from 'vitest';
+import { BROWSERS } from './drive/browsers.js';
+import { PAGE } from './drive/built.js';
+import { IS_FULL } from './drive/effort.js';
+import { eachTab } from './drive/site.js';
+import type { Tab } from './drive/tab.js';
+import { OPERATE, type Shift } from './page/operator.js';
+import { PRELUDE } from './page/prelude.js';
+
+const KINDS = [
+  { kind: 'a Worker each', options: { workers: 'each' } },
+  { kind: 'one Worker', options: {} },
+  { kind: 'no Worker', options: {} },
+  { kind: 'memory', options: { storage: 'memory' } },
+  { kind: 'one broker', options: { brokers: 1 } },
+];
+const [FROM = 0, TO = IS_FULL ? 20 : 1] = process.env['OTTLA_SEEDS']?.split('..').map(Number) ?? [];
+const SEEDS = Array.from({ length: TO - FROM }, (_, index) => FROM + index);
+
+describe.each(BROWSERS)('in %s', (_, startBrowser) => {
+  let tab: Tab;
+
+  eachTab(PAGE, startBrowser, async (opened, { origin }) => {
+    tab = opened;
+    await tab.open(`${origin}/`);
+  });
+
+  test.each(['each', 'one'])('the last order to a broker counts, with workers: %s', async workers => {
+    const found = await tab.look(
+      `${PRELUDE}
+      await first.stop();
+      const cluster = await Cluster.start({ name: of, workers: of });
+      const found = [];
+      for (const orders of ['kill stop', 'start kill', 'start stop', 'start kill start']) {
+        const told = await Promise.all(orders.split(' ').map(order => refusal(cluster[order + 'Broker'](1))));
+        await cluster.reopen();
+        found.push([...told, (await cluster.standings())[0].state].join(' '));
+      }
+      const [, paused] = await Promise.all([cluster.stop(), refusal(cluster.trouble(2, { isPaused: true }))]);
+      return [...found, paused];`,
+      workers,
+    );
+    expect(found).toEqual([
+      'nothing nothing down',
+      'aborted nothing down',
+      'aborted nothing down',
+      'nothing nothing nothing serving',
+      'closed',
+    ]);
+  });
+
+  test.each(SEEDS.map(seed => ({ seed, ...KINDS[seed % KINDS.length]! })))('seed $seed, $kind', async given => {
+    const { problems, diary } = await tab.look<Shift>(
+      `${PRELUDE}
+      await first.stop();
+      const options = { ...of.options, name: 'seed-' + of.seed };
+      const operate = () => ${OPERATE}({ door: Cluster, options, openBook, seed: of.seed });
+      return of.kind === 'no Worker' ? withoutWorker(operate) : operate();`,
+      given,
+    );
+    expect([...problems, ...tab.errors], diary.join('\n')).toEqual([]);
+  });
+});
