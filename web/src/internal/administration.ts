@@ -4,7 +4,7 @@ import { OttlaError } from '../public/error.js';
 import type { RunningCluster } from './cluster.js';
 import { api, CreatePartitions, DeleteGroups, DescribeConfigs, type Api } from './wire/apis.js';
 import { array, int16, int32, nullableArray, nullableString, string, struct, Unfit } from './wire/types.js';
-import { Asking } from './wire/asking.js';
+import { Asking, Disconnected } from './wire/asking.js';
 import { nameOf } from './wire/errors.js';
 
 const TIMEOUT_MS = 30_000;
@@ -72,6 +72,7 @@ async function ask<Q, A>(cluster: RunningCluster, api: Api<Q, A>, question: Q, b
   try {
     return await asking.ask(api, question, broker);
   } catch (error) {
+    if (error instanceof Disconnected) throw new OttlaError('NETWORK_EXCEPTION');
     throw error instanceof Unfit ? new OttlaError('out-of-range', error.message) : error;
   } finally {
     asking.close();

@@ -85,5 +85,8 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
     await tab.show('messages');
     await tab.has('.produce', '__consumer_offsets');
     expect(await tab.look(`return root.querySelector('.produce form')`)).toBe(null);
+    await tab.show('topics');
+    await tab.has('#move');
+    expect(await tab.look(`return root.querySelector('#add-partitions')`)).toBe(null);
   });
 });

@@ -1,11 +1,12 @@
-/** A live cluster under calls at random (decision 30). `OTTLA_SEEDS=100..200` takes those seeds. */
+/** A live cluster under calls at random (decision 30). */
 
 import { describe, expect, test } from 'vitest';
 import { BROWSERS } from './drive/browsers.js';
 import { PAGE } from './drive/built.js';
-import { IS_FULL } from './drive/effort.js';
+import { seeds } from './drive/effort.js';
 import { eachTab } from './drive/site.js';
 import type { Tab } from './drive/tab.js';
+import { dice } from './page/dice.js';
 import { OPERATE, type Shift } from './page/operator.js';
 import { PRELUDE } from './page/prelude.js';
 
@@ -16,8 +17,6 @@ const KINDS = [
   { kind: 'memory', options: { storage: 'memory' } },
   { kind: 'one broker', options: { brokers: 1 } },
 ];
-const [FROM = 0, TO = IS_FULL ? 20 : 1] = process.env['OTTLA_SEEDS']?.split('..').map(Number) ?? [];
-const SEEDS = Array.from({ length: TO - FROM }, (_, index) => FROM + index);
 
 describe.each(BROWSERS)('in %s', (_, startBrowser) => {
   let tab: Tab;
@@ -51,12 +50,12 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
     ]);
   });
 
-  test.each(SEEDS.map(seed => ({ seed, ...KINDS[seed % KINDS.length]! })))('seed $seed, $kind', async given => {
+  test.each(seeds(20).map(seed => ({ seed, ...KINDS[seed % KINDS.length]! })))('seed $seed, $kind', async given => {
     const { problems, diary } = await tab.look<Shift>(
       `${PRELUDE}
       await first.stop();
       const options = { ...of.options, name: 'seed-' + of.seed };
-      const operate = () => ${OPERATE}({ door: Cluster, options, openBook, seed: of.seed });
+      const operate = () => ${OPERATE}({ door: Cluster, options, openBook, pick: (${dice})(of.seed) });
       return of.kind === 'no Worker' ? withoutWorker(operate) : operate();`,
       given,
     );

@@ -91,6 +91,24 @@ describe.each(BROWSERS)('in %s', (_, start) => {
     await tab.screenshot('strangers-messages');
   });
 
+  test('the longest name of a topic makes no screen wider than a phone', async () => {
+    const name = 'w'.repeat(249);
+    await tab.look('await ottla.cluster.createTopic({ name: of })', name);
+    await tab.driver.resize(360, 780);
+    await tab.choose('#topic', name);
+    const wide = [];
+    for (const { id } of SCREENS) {
+      await tab.show(id);
+      if (id === 'producer') await tab.click('.naming').then(() => tab.has('.answers li', name));
+      if (id === 'transactions') await tab.has('#transactions-log', name);
+      if (await tab.look('return document.documentElement.scrollWidth > innerWidth')) wide.push(id);
+      await tab.screenshot(`longest-name-${id}`);
+    }
+    await tab.look('await ottla.cluster.deleteTopic(of)', name);
+    await tab.driver.resize(1280, 900);
+    expect(wide).toEqual([]);
+  });
+
   test('no screen lets them act, break the policy, or call anybody else', async () => {
     for (const { id } of SCREENS) {
       await tab.show(id);

@@ -17,6 +17,14 @@ test('nothing runs by itself', async () => {
   expect(lab.calls).toEqual([]);
 });
 
+test('a command that comes when faults are over is not called unreadable', async () => {
+  const { lab, branch } = await opened();
+  vi.spyOn(lab, 'command').mockRejectedValue({ code: 'bad-scenario' });
+  await expect(branch.command('kill 1')).rejects.toEqual({ code: 'bad-scenario' });
+  await branch.seek(61 * SECOND);
+  await expect(branch.command('kill 1')).rejects.toEqual({ code: 'too-late' });
+});
+
 test('a step is one input, and back is the moment of the event before', async () => {
   const { branch } = await opened();
   expect(await branch.step()).toBe('there');

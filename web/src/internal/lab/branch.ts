@@ -183,6 +183,9 @@ export class Branch extends Changing {
       this.recordedEnd = Math.min(this.recordedEnd, this.state.end);
       // Its number will be another event's.
       if (this.chosen && this.chosen.number > last) this.chosen = undefined;
+    } catch (error) {
+      // The engine says it of a line, in which nothing is wrong.
+      throw failureOf(error).code === 'bad-scenario' && this.state.phase !== 'faults' ? { code: 'too-late' } : error;
     } finally {
       this.activity = { kind: 'still' };
       await this.#look();

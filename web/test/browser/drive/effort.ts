@@ -26,3 +26,9 @@ const EVERY_LOOK = [
 
 /** What axe sees a screen in. The first two have each language, each theme and each width: a plain verify takes no more. */
 export const LOOKS = IS_PLAIN ? EVERY_LOOK.slice(0, 2) : EVERY_LOOK;
+
+/** For what is done at random: so many with `--full`, else one. `OTTLA_SEEDS=100..200` names others. */
+export function seeds(ofFull: number): number[] {
+  const [from = 0, to = IS_FULL ? ofFull : 1] = process.env['OTTLA_SEEDS']?.split('..').map(Number) ?? [];
+  return Array.from({ length: to - from }, (_, index) => from + index);
+}

@@ -5,6 +5,7 @@
 
 import type { Cluster, ClusterOptions } from '../../../src/public/index.js';
 import type { Book } from './book.js';
+import type { Dice } from './dice.js';
 import { together } from './together.js';
 
 export interface Shift {
@@ -18,7 +19,7 @@ interface Given {
   door: typeof Cluster;
   options: ClusterOptions & { name: string };
   openBook: () => Book;
-  seed: number;
+  pick: Dice;
 }
 
 /** Keeps track of calls: each is to be answered, and refused only for a reason that the package has a name for. */
@@ -54,6 +55,7 @@ class Calls {
 class Operator {
   readonly calls = new Calls();
   readonly book: Book;
+  readonly pick: Dice;
   /** The last export, and what was acknowledged before it was asked for. */
   exported: { file: Blob; book: Book } | undefined;
   readonly #given: Given;
@@ -61,16 +63,10 @@ class Operator {
   readonly #ids: number[];
   /** Brokers whose last order was to end. */
   readonly #ended = new Set<number>();
-  #state: number;
 
   constructor(given: Given, cluster: Cluster) {
-    [this.#given, this.#cluster, this.#state, this.book] = [given, cluster, given.seed, given.openBook()];
+    [this.#given, this.#cluster, this.pick, this.book] = [given, cluster, given.pick, given.openBook()];
     this.#ids = cluster.bootstrap.map((_, index) => index + 1);
-  }
-
-  pick<T>(...some: T[]): T {
-    this.#state = (Math.imul(this.#state ^ (this.#state >>> 15), 0x2c1b3c6d) + 0x9e3779b9) >>> 0;
-    return some[Math.floor((this.#state / 2 ** 32) * some.length)]!;
   }
 
   async work(calls: number): Promise<void> {

@@ -81,7 +81,7 @@ export class GroupCard extends Screen {
     const { grouping } = this;
     return html`${
       topic !== undefined && this.session.canWrite
-        ? html`<button class="primary" ?disabled=${grouping.members >= MEMBERS_MAX} @click=${() => void grouping.join(topic)}>
+        ? html`<button class="primary naming" ?disabled=${grouping.members >= MEMBERS_MAX} @click=${() => void grouping.join(topic)}>
             ${text('groups.join', { topic })}
           </button>`
         : nothing

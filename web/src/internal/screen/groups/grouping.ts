@@ -61,6 +61,8 @@ export class Grouping extends Changing {
       const member = kafka.consumer({ groupId: OWN_GROUP, config: { 'auto.commit.interval.ms': '1000' } });
       this.#members.push(member);
       await member.subscribe({ topics: [topic], fromBeginning: true });
+      // It has gone meanwhile, and running would connect it again.
+      if (!this.#members.includes(member)) return;
       await member.run({ eachMessage: () => {} });
       member.stopped.catch((error: unknown) => this.#fail(error));
     });

@@ -56,7 +56,7 @@ export class ProducerCard extends Screen {
           <span>${text('producer.records')}</span>
           <input name="records" type="number" inputmode="numeric" min="1" max=${RECORDS_MAX} value="100" required />
         </label>
-        <button class="primary">${text('producer.send', { topic })}</button>
+        <button class="primary naming">${text('producer.send', { topic })}</button>
       </fieldset>
       ${failure ? html`<p class="failure" role="alert"><span aria-hidden="true">!</span> ${failureWords(failure)}</p>` : nothing}
     </form>`;

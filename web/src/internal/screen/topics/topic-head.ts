@@ -68,15 +68,8 @@ export class TopicHead extends Screen {
 
   /** Made anew for each topic: when one goes, the next is selected, and nothing that was begun here was meant for that. */
   #changes(topic: Topic) {
-    const { length } = topic.partitions;
     return html`<div class="changes">
-      <form class="row" id="add-partitions" @submit=${(event: SubmitEvent) => this.#add(event, topic)}>
-        <label>
-          <span>${text('topic.partitions')}</span>
-          <input name="count" type="number" inputmode="numeric" min=${length + 1} .value=${String(length + 1)} required />
-        </label>
-        <button>${text('topic.partitions.add')}</button>
-      </form>
+      ${this.#growth(topic)}
       <form class="row" id="move" @submit=${(event: SubmitEvent) => this.#move(event, topic)} @keydown=${guardComposition}>
         <label>
           <span>${text('partition.partition')}</span>
@@ -92,6 +85,19 @@ export class TopicHead extends Screen {
       </form>
       <button class="danger" id="delete-topic" @click=${() => this.#delete(topic)}>${text('topic.delete')}</button>
     </div>`;
+  }
+
+  /** Not of the brokers' own topics: by another count of partitions, groups and transactions are looked for where they are not. */
+  #growth(topic: Topic) {
+    if (topic.isInternal) return nothing;
+    const { length } = topic.partitions;
+    return html`<form class="row" id="add-partitions" @submit=${(event: SubmitEvent) => this.#add(event, topic)}>
+      <label>
+        <span>${text('topic.partitions')}</span>
+        <input name="count" type="number" inputmode="numeric" min=${length + 1} .value=${String(length + 1)} required />
+      </label>
+      <button>${text('topic.partitions.add')}</button>
+    </form>`;
   }
 
   #add(event: SubmitEvent, { id, name }: Topic): Promise<void> {

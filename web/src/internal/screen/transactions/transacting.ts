@@ -112,8 +112,9 @@ export class Transacting extends Changing {
   async follow(topic: Topic | undefined): Promise<void> {
     if (topic?.id === this.#topic?.id) return;
     this.rest();
-    this.#topic = topic;
-    if (topic) await this.#look(topic);
+    // A copy: by it a look knows that it is of this following, and not of an earlier one of the same topic.
+    this.#topic = topic && { ...topic };
+    if (this.#topic) await this.#look(this.#topic);
   }
 
   rest(): void {
@@ -124,13 +125,9 @@ export class Transacting extends Changing {
   }
 
   async #look(topic: Topic): Promise<void> {
-    try {
-      await this.#lookOnce(topic);
-      this.failure = undefined;
-    } catch (error) {
-      this.failure = failureOf(error);
-    }
+    const failure = await this.#lookOnce(topic).then(() => undefined, failureOf);
     if (this.#topic !== topic) return;
+    this.failure = failure;
     this.changed();
     this.#timer = setTimeout(() => void this.#look(topic), LOOK_EVERY);
   }
@@ -147,6 +144,7 @@ export class Transacting extends Changing {
     if (this.#topic !== topic) return;
     [this.partition, this.entries] = [partition, entries];
     if (this.#consumers.length === 0) await this.#consume(topic, first);
+    if (this.#topic !== topic) return;
     for (const level of LEVELS)
       for (const offset of this.seen[level]) if (offset < first) this.seen[level].delete(offset);
     this.#read = read;
@@ -167,12 +165,8 @@ export class Transacting extends Changing {
   /** Two real consumers that differ in nothing but `isolation.level`. */
   async #consume(topic: Topic, offset: bigint): Promise<void> {
     const { Kafka } = this.cluster.client;
-    const consumers = LEVELS.map(level => {
+    for (const level of LEVELS) {
       const consumer = new Kafka({ clientId: `page-${level}` }).consumer({ config: { 'isolation.level': level } });
-      return { level, consumer };
-    });
-    this.#consumers = consumers.map(({ consumer }) => consumer);
-    for (const { level, consumer } of consumers) {
       await consumer.assign([{ topic: topic.name, partition: 0 }]);
       await consumer.seek({ topic: topic.name, partition: 0, offset });
       const eachMessage = ({ message }: { message: { offset: bigint } }) => {
@@ -181,6 +175,9 @@ export class Transacting extends Changing {
         this.changed();
       };
       await consumer.run({ eachMessage });
+      // Only now can it be told to disconnect: any call after that would connect it again.
+      if (this.#topic !== topic) return consumer.disconnect();
+      this.#consumers.push(consumer);
       consumer.stopped.catch((error: unknown) => (this.failure = failureOf(error)));
     }
   }
