@@ -115,8 +115,9 @@ impl Cluster {
         if let Some(missing) = missing {
             return Err(self.lose(seat, missing).await);
         }
-        seat.check_wanted()?;
+        // Wanted or not: it is this one that knows what the next has to find.
         seat.take(process, found);
+        seat.check_wanted().inspect_err(|_| seat.end())?;
         // A new process is held by nobody; the disk and the clock are the ones that it had.
         let troubles = Troubles { is_paused: false, ..seat.troubles.get() };
         seat.troubles.set(troubles);
