@@ -87,13 +87,13 @@ impl Cluster {
 
     async fn start_holding(&self, seat: &Rc<Seat>, _starting: MutexGuard<'_, ()>) -> Result<(), Refusal> {
         self.check_not_gone()?;
-        seat.check_wanted()?;
+        self.check_wanted(seat)?;
         // Recovery writes, and goes on where the cluster ends meanwhile: nobody else may have the database before it is over.
         let _lock = self.0.running()?.lock.clone();
         seat.started.set(self.0.home.world.clock.millis());
         let started = self.start_in(seat).await;
         if let Err(why) = &started {
-            seat.check_wanted()?;
+            self.check_wanted(seat)?;
             seat.trouble.replace(Some(why.clone()));
         }
         started
@@ -117,7 +117,7 @@ impl Cluster {
         }
         // Wanted or not: it is this one that knows what the next has to find.
         seat.take(process, found);
-        seat.check_wanted().inspect_err(|_| seat.end())?;
+        self.check_wanted(seat).inspect_err(|_| seat.end())?;
         // A new process is held by nobody; the disk and the clock are the ones that it had.
         let troubles = Troubles { is_paused: false, ..seat.troubles.get() };
         seat.troubles.set(troubles);
@@ -132,6 +132,14 @@ impl Cluster {
         let offline = seat.ask(Question::Offline);
         watch(Rc::downgrade(&self.0), Rc::downgrade(seat), offline);
         seat.ask(Question::Ready).await.map(|_| ())
+    }
+
+    fn check_wanted(&self, seat: &Seat) -> Result<(), Refusal> {
+        self.check_not_stopping()?;
+        match seat.is_dismissed.get() {
+            true => Err(Refusal::new("aborted", format!("broker {} was told to end before it served", seat.id))),
+            false => Ok(()),
+        }
     }
 
     /// A broker that is started or paused now would keep the cluster from its clean end.

@@ -100,13 +100,6 @@ impl Seat {
         self.trouble.take();
     }
 
-    pub fn check_wanted(&self) -> Result<(), Refusal> {
-        match self.is_dismissed.get() {
-            true => Err(Refusal::new("aborted", format!("broker {} was told to end before it served", self.id))),
-            false => Ok(()),
-        }
-    }
-
     /// The end, mid-air.
     pub fn end(&self) {
         if let Some(process) = &*self.process.borrow() {

@@ -271,9 +271,7 @@ export class ClusterMap extends Screen {
       if (verb === 'start') await cluster.startBroker(broker);
       notices.speak({ key: DONE[verb], of: { broker: String(broker) } });
     } catch (error) {
-      const failure = failureOf(error);
-      // A start that the visitor has called off is no failure.
-      if (failure.code !== 'aborted') notices.failed(failure);
+      notices.failed(failureOf(error));
     } finally {
       this.#busy.delete(broker);
       this.requestUpdate();
