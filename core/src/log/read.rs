@@ -193,22 +193,27 @@ impl Log {
     /// `ColdRange::goes_on_at`.
     ///
     /// # Errors
-    /// S2: CRC-bad data is never served. `CorruptMessage` where a batch that is asked for is damaged, or is not there.
+    /// S2: CRC-bad data is never served. `CorruptMessage` where the first batch is damaged, or is not there; damage further on
+    /// ends what is given, and is met by the next read.
     pub fn cut(range: &ColdRange, bytes: Bytes) -> Result<Frame, ErrorCode> {
         let mut frame = Frame::default();
-        let (mut is_found, mut hole) = (false, None);
+        let (mut found, mut hole) = (0, None);
         for batch in cold_batches(range, bytes) {
-            let (header, batch) = batch?;
-            is_found = true;
+            let (header, batch) = match batch {
+                // No CRC covers offsets: a first batch that no second one follows may be the one that is wrong.
+                Err(_) if found > 1 && !frame.is_empty() => break,
+                batch => batch?,
+            };
+            found += 1;
             let is_passed = is_hole(&header, range.sparse_to);
             let is_first = range.at_least_one && frame.is_empty();
             let has_room = is_first || is_passed || frame.len() + batch.size() as u64 <= u64::from(range.bytes_max);
             let is_over = header.last_offset() >= range.below || !has_room;
             // The first is looked at before its bounds are believed: damaged, it may seem to reach beyond everything.
-            if (frame.is_empty() || !is_over) && !batch.crc_is_right() {
+            if frame.is_empty() && !batch.crc_is_right() {
                 return Err(ErrorCode::CorruptMessage);
             }
-            if is_over {
+            if is_over || !(frame.is_empty() || batch.crc_is_right()) {
                 break;
             }
             match is_passed {
@@ -220,7 +225,7 @@ impl Log {
             hole.push_to(&mut frame);
         }
         // The range holds the whole batch that was asked for, unless the file was cut off.
-        if is_found { Ok(frame) } else { Err(ErrorCode::CorruptMessage) }
+        if found > 0 { Ok(frame) } else { Err(ErrorCode::CorruptMessage) }
     }
 }
 

@@ -29,6 +29,7 @@
 //!   ClusterAction.
 //! - A follower ahead of the log's end is told where that is, as if the logs parted there; Kafka's has to ask ListOffsets.
 //! - Kafka may cut the last batch at the size limit; here batches are whole.
+//! - A damaged batch is not sent: an answer ends before it, and who asks for it is told CORRUPT_MESSAGE. Kafka leaves that to the reader.
 //! - Sizes below 0 are 0, and an isolation level that does not exist is 0; there Kafka is at a loss (UNKNOWN_SERVER_ERROR).
 //! - It waits for the asked bytes in an older segment too; Kafka answers at once there.
 //! - The last stable offset is never below the start of the log; in Kafka it is, while a transaction is open whose first records

@@ -184,6 +184,29 @@ fn a_damaged_batch_that_seems_to_reach_beyond_everything_is_not_nothing() {
 }
 
 #[test]
+fn what_lies_before_a_damaged_batch_is_read() {
+    let mut shelf = Shelf::new(config(100_000));
+    let size = batch(3, 40, Timestamp(START)).size();
+    for at in 0..4 {
+        shelf.append(batch(3, 40, Timestamp(START + at))).unwrap();
+    }
+    shelf.chill();
+    let batches = |from, flipped: usize| {
+        let Read::Cold(range) = shelf.log.read(from, 12, 10_000, true).unwrap() else { panic!("it is hot") };
+        let mut bytes = shelf.world.disk.load(&range.file, range.at, range.len).unwrap().to_vec();
+        bytes[flipped - range.at as usize] ^= 1;
+        Log::cut(&range, bytes.into()).map(|frame| frame.len() as usize / size)
+    };
+    // In the third batch: its first offset, its magic, its last record.
+    for flipped in [2 * size + 7, 2 * size + 16, 3 * size - 1] {
+        assert_eq!([0, 6].map(|from| batches(from, flipped)), [Ok(2), Err(ErrorCode::CorruptMessage)], "{flipped}");
+    }
+    assert_eq!(batches(0, 2 * size - 1), Ok(1));
+    // The first batch seems to begin at 1. Nothing but the second says otherwise.
+    assert_eq!(batches(1, 7), Err(ErrorCode::CorruptMessage));
+}
+
+#[test]
 fn what_is_in_memory_is_found_below_the_logs_start() {
     let mut shelf = Shelf::new(config(100_000));
     shelf.append(batch(3, 40, Timestamp(START))).unwrap();
