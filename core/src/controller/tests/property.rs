@@ -19,6 +19,7 @@ enum Ask {
     Reassign { name: u8, partition: i32, replicas: Option<Vec<i32>> },
     Configure { name: u8, unclean: bool },
     Features(i16),
+    Quota { is_default: bool, rate: Option<u8> },
     Wait(u64),
     Commit(i64),
     FailOver,
@@ -43,6 +44,7 @@ fn ask() -> impl Strategy<Value = Ask> {
             .prop_map(|(name, partition, replicas)| Ask::Reassign { name, partition, replicas }),
         1 => (name, any::<bool>()).prop_map(|(name, unclean)| Ask::Configure { name, unclean }),
         1 => (0..2_i16).prop_map(Ask::Features),
+        1 => any::<(bool, Option<u8>)>().prop_map(|(is_default, rate)| Ask::Quota { is_default, rate }),
         3 => (0..6_000_u64).prop_map(Ask::Wait),
         8 => (0..12_i64).prop_map(Ask::Commit),
         1 => Just(Ask::FailOver),
@@ -144,6 +146,12 @@ fn administer(cluster: &mut Cluster, ask: &Ask) {
             let name = "eligible.leader.replicas.version".into();
             let kind = Some(if *level == 0 { UpgradeKind::SafeDowngrade } else { UpgradeKind::Upgrade });
             let decision = cluster.controller.update_features(&[FeatureUpdate { name, level: *level, kind }], false);
+            carry(cluster, decision);
+        }
+        Ask::Quota { is_default, rate } => {
+            let subject = [("user", Some("a")), ("client-id", (!is_default).then_some("b"))];
+            let quota = super::quotas::quota(&subject, "producer_byte_rate", rate.map(f64::from));
+            let decision = cluster.controller.alter_client_quotas(&[quota], false);
             carry(cluster, decision);
         }
         _ => {}

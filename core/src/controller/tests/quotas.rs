@@ -1,6 +1,6 @@
 use super::*;
 
-fn quota(subject: &[(&str, Option<&str>)], key: &str, value: Option<f64>) -> QuotaAlteration {
+pub(super) fn quota(subject: &[(&str, Option<&str>)], key: &str, value: Option<f64>) -> QuotaAlteration {
     let subject = subject.iter().map(|(kind, name)| (text(kind), name.map(text)));
     QuotaAlteration { subject: subject.collect(), edits: vec![QuotaEdit { key: key.into(), value }] }
 }

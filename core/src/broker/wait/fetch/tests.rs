@@ -140,3 +140,20 @@ fn who_waits_for_many_bytes_hears_of_an_error_at_once() {
     });
     assert_eq!(told(&look_again(&mut broker).1.unwrap()), (ErrorCode::OffsetOutOfRange.code(), false, 0));
 }
+
+#[test]
+fn a_load_that_never_ends_is_an_error_of_its_partition_alone() {
+    let mut broker = TestBroker::cold();
+    let topic = broker.with_topic("one", 2, &[]);
+    (0..2).for_each(|partition| _ = broker.append(topic, partition, &[1]));
+    assert!(wait_for(&mut broker, 1, &[(0, 1 << 10); 2]).is_parked());
+    assert!(broker.load().is_empty());
+    let answer = broker.turn_with_waits(|topics, waits, turn| {
+        turn.now.monotonic = waits.fetch.next_deadline().unwrap();
+        Asked::from(waits.fetch.expire(turn, topics).pop().unwrap())
+    });
+    assert_eq!(told(&answer), (0, true, 0));
+    let late = &answer.answer::<FetchResponse>().responses[0].partitions[1];
+    assert_eq!(late.error_code, ErrorCode::KafkaStorageError.code());
+    assert!(broker.load().is_empty());
+}
