@@ -11,7 +11,7 @@ use ottla_core::world::{
     scenario::Scenario,
     server::Server,
 };
-use ottla_tests::effort::Effort;
+use ottla_tests::effort::{Effort, progress};
 
 const ROWS: [&str; 3] = ["append", "commit", "relaxed"];
 
@@ -89,6 +89,9 @@ fn each_call(row: &str, mut each: impl FnMut(u64, &World)) -> u64 {
     for (step, call) in issuing {
         while world.steps() < step {
             world.step();
+        }
+        if call % 20 == 0 {
+            progress(format_args!("{row}: storage call {call} of {count}"));
         }
         each(call, &world);
     }

@@ -35,7 +35,7 @@ mod target;
 mod tests;
 mod topics;
 
-use std::{collections::VecDeque, time::Duration};
+use std::time::Duration;
 
 use self::{
     classic::Classic,
@@ -106,11 +106,13 @@ pub struct Consumer {
     /// Partitions that the coordinator is asked of.
     looked_up: Vec<Lease>,
     sessions: SortedMap<BrokerId, Session>,
+    /// Answers to fetches so far.
+    arrivals: u64,
     commits: Commits,
     finds: SortedMap<CallId, Find>,
     polled_at: Instant,
-    /// For the next poll.
-    problems: VecDeque<ClientError>,
+    /// What its group has refused, for the next poll.
+    problem: Option<ClientError>,
     lost: Vec<NamedPartition>,
     answers: Vec<(CallId, Result<Answered, ClientError>)>,
     is_closing: bool,
@@ -132,10 +134,11 @@ impl Consumer {
             leases: 0,
             looked_up: Vec::new(),
             sessions: SortedMap::new(),
+            arrivals: 0,
             commits: Commits::default(),
             finds: SortedMap::new(),
             polled_at: Instant::default(),
-            problems: VecDeque::new(),
+            problem: None,
             lost: Vec::new(),
             answers: Vec::new(),
             is_closing: false,
@@ -149,9 +152,7 @@ impl Consumer {
         }
         self.is_closing = true;
         self.answers.extend(std::mem::take(&mut self.finds).into_keys().map(|call| (call, Err(ClientError::Closed))));
-        for partition in self.partitions.values_mut() {
-            partition.worked_off = partition.position();
-        }
+        self.note_worked_off();
         if self.options.config.is_auto_commit {
             self.commit_all(now);
         }
@@ -303,8 +304,11 @@ impl Consumer {
             Errand::Commit => self.on_commit_failed(now, why),
             Errand::Fetch(broker) => self.on_fetch_failed(broker, &why),
             Errand::Committed if !self.is_of_coordinator(&why) => self.on_committed_failed(now, why),
-            Errand::Start(_) | Errand::Validate(_) | Errand::Coordinator if !why.is_retriable() => {
-                self.problems.push_back(why);
+            Errand::Coordinator if !why.is_retriable() => _ = self.problem.get_or_insert(why),
+            Errand::Start(lease) | Errand::Validate(lease) if !why.is_retriable_for_readers() => {
+                if let Some((_, partition)) = self.leased(lease) {
+                    partition.problem = Some(why);
+                }
             }
             _ => {}
         }
@@ -314,7 +318,7 @@ impl Consumer {
         match why.code() {
             // The next heartbeat tells the member where it is.
             Some(ErrorCode::StaleMemberEpoch | ErrorCode::UnknownMemberId) => self.membership.beat_at = now,
-            _ => self.problems.push_back(why),
+            _ => _ = self.problem.get_or_insert(why),
         }
     }
 

@@ -19,12 +19,7 @@ use super::{
     question::{ConfigResource, FetchFrom, SessionFetch},
     reply::{ClusterMetadata, GroupType},
 };
-use crate::{
-    effect::Frame,
-    error::ErrorCode,
-    ids::*,
-    wire::{Api, limits::TOPIC_NAME_BYTES_MAX},
-};
+use crate::{effect::Frame, error::ErrorCode, ids::*, wire::Api};
 
 /// Who can answer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -124,7 +119,7 @@ impl Question {
     /// another connection may end, as from the Java client's `Admin`.
     pub(super) fn is_asked_again(&self, error: &ClientError) -> bool {
         match (self.target(), error) {
-            (Target::Leader(..), error) => error.is_retriable(),
+            (Target::Leader(..), error) => error.is_retriable_for_readers(),
             _ if self.is_asked_once() => false,
             (_, ClientError::Kafka(code, _))
                 if matches!(self, Self::Metadata { .. } | Self::FindCoordinator { .. }) =>
@@ -282,9 +277,12 @@ impl Question {
 
     /// What no request can carry.
     pub(super) fn check(&self) -> Result<(), ClientError> {
-        let is_too_long = matches!(self.target(), Target::Leader(topic, _) if topic.len() > TOPIC_NAME_BYTES_MAX);
+        if let Target::Leader(topic, _) = self.target()
+            && let Some(why) = ClientError::of_topic(topic)
+        {
+            return Err(why);
+        }
         match self {
-            _ if is_too_long => Err(ErrorCode::InvalidTopicException.into()),
             Self::Produce(new) if new.records.is_empty() => Err(ClientError::Invalid("there is at least one record")),
             Self::Fetch(from) if from.bytes_max == 0 => Err(ClientError::Invalid("a Fetch takes at least one byte")),
             Self::Fetch(from) if from.wait > WAIT_MAX => Err(ClientError::Invalid("a Fetch waits for 24 days at most")),

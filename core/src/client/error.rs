@@ -3,7 +3,7 @@
 use std::fmt;
 
 use super::consumer::ConsumerError;
-use crate::{error::ErrorCode, record::BatchError, wire::Api};
+use crate::{config::topic::check_name, error::ErrorCode, record::BatchError, wire::Api};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ClientError {
@@ -45,6 +45,16 @@ impl ClientError {
         }
     }
 
+    /// Whether a read may work later. A producer may send again what was damaged on its way; what is damaged in a log stays so.
+    pub(super) fn is_retriable_for_readers(&self) -> bool {
+        self.is_retriable() && self.code() != Some(ErrorCode::CorruptMessage)
+    }
+
+    /// Of a topic that no broker can have. Nobody is asked: a name that no request can carry would hold up all that travel with it.
+    pub(super) fn of_topic(name: &str) -> Option<Self> {
+        check_name(name).err().map(|why| Self::Kafka(ErrorCode::InvalidTopicException, Some(why)))
+    }
+
     /// Of a number in an answer. `None` for 0. Numbers of Kafkas to come are UNKNOWN_SERVER_ERROR, as in the Java client.
     pub(super) fn from_answer(code: i16, message: Option<&str>) -> Option<Self> {
         if code == 0 {
@@ -83,7 +93,8 @@ impl ClientError {
     pub fn code(&self) -> Option<ErrorCode> {
         match self {
             Self::Kafka(error, _) => Some(*error),
-            Self::TimedOut(Some(why)) | Self::Consumer(ConsumerError::CommitFailed(why)) => why.code(),
+            Self::TimedOut(Some(why))
+            | Self::Consumer(ConsumerError::Unreadable { why, .. } | ConsumerError::CommitFailed(why)) => why.code(),
             _ => None,
         }
     }

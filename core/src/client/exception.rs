@@ -42,7 +42,7 @@ impl ClientError {
             Self::Unsupported(_) => "UnsupportedVersionException".to_owned(),
             Self::BadAnswer(_) => "SchemaException".to_owned(),
             Self::Corrupt(_) => "CorruptRecordException".to_owned(),
-            Self::Consumer(why) => why.exception().to_owned(),
+            Self::Consumer(why) => why.exception(),
         }
     }
 }

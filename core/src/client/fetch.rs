@@ -71,16 +71,20 @@ pub(super) fn read(answer: &Answer, from: &FetchFrom, place: &Place) -> Result<F
     })
 }
 
-/// What was asked for from that offset on. A torn last batch is left out: the broker cut at the size limit.
+/// What was asked for from that offset on. A torn last batch is left out: the broker cut at the size limit. So is all from a
+/// wrong CRC on, which is an error once it stands first.
 pub(super) fn batches(records: Bytes, from: Offset) -> Result<Vec<Batch>, ClientError> {
     let is_empty = records.is_empty();
-    let batches: Vec<Batch> = Batch::split(records, true).collect::<Result<_, _>>().map_err(ClientError::Corrupt)?;
+    let mut batches: Vec<Batch> =
+        Batch::split(records, true).collect::<Result<_, _>>().map_err(ClientError::Corrupt)?;
     // A broker always sends the first batch whole (KIP-74).
     if batches.is_empty() && !is_empty {
         return Err(ClientError::Corrupt(BatchError::Truncated));
     }
-    if !batches.iter().all(Batch::crc_is_right) {
-        return Err(ClientError::Corrupt(BatchError::Crc));
+    match batches.iter().position(|batch| !batch.crc_is_right()) {
+        Some(0) => return Err(ClientError::Corrupt(BatchError::Crc)),
+        Some(sound) => batches.truncate(sound),
+        None => {}
     }
     // Offsets go up, and nothing comes that lies wholly before what was asked.
     let mut next = from;

@@ -132,7 +132,9 @@ impl Producer {
         for (index, (topic, record)) in (0..).zip(records) {
             let ticket = Ticket { call, index };
             let bytes = record.size_max();
-            let refused = if bytes > bytes_max {
+            let refused = if let Some(why) = ClientError::of_topic(&topic) {
+                why
+            } else if bytes > bytes_max {
                 ClientError::TooLarge { bytes, bytes_max }
             } else if record.partition.is_some_and(|partition| partition < 0) {
                 ClientError::Invalid("a partition is 0 or more, or is not said")

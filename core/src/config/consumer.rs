@@ -7,7 +7,8 @@ use std::time::Duration;
 
 use super::{
     ConfigError, configs,
-    value::{Kind, Value, positive},
+    topic::check_name,
+    value::{Kind, Value, int_millis, named, positive},
 };
 
 /// Where a partition is read from that the group has not read, or no longer can from where it was (`auto.offset.reset`).
@@ -60,7 +61,7 @@ pub struct Assignors(pub Vec<Assignor>);
 
 configs! { ConsumerConfig;
     /// How often it is committed how far the application has come.
-    auto_commit_interval: Duration = "auto.commit.interval.ms", false, "5000";
+    auto_commit_interval: Duration = "auto.commit.interval.ms", false, "5000", int_millis;
     /// Where it stands: it reads from replicas that stand there too, if brokers know of any (KIP-392).
     rack: String = "client.rack", false, "";
     /// Where a partition is read from that the group has not read.
@@ -70,31 +71,31 @@ configs! { ConsumerConfig;
     /// Bytes of an answer to one request.
     fetch_bytes_max: u32 = "fetch.max.bytes", false, "52428800";
     /// How long a broker waits for `fetch.min.bytes`.
-    fetch_wait_max: Duration = "fetch.max.wait.ms", false, "500";
+    fetch_wait_max: Duration = "fetch.max.wait.ms", false, "500", int_millis;
     /// Bytes that a broker waits for.
     fetch_bytes_min: u32 = "fetch.min.bytes", false, "1";
     /// The group that it shares its topics with.
-    group: String = "group.id", false, "";
+    group: String = "group.id", false, "", named;
     /// Under which name it comes back into the group after a while, to what it had.
-    instance: String = "group.instance.id", false, "";
+    instance: String = "group.instance.id", false, "", |name| check_name(name);
     /// How the group agrees on who reads what.
     protocol: GroupProtocol = "group.protocol", false, "classic";
     /// Who assigns partitions, by its name among the coordinator's.
     remote_assignor: String = "group.remote.assignor", false, "";
     /// How often a member of a classic group says that it is there.
-    heartbeat_interval: Duration = "heartbeat.interval.ms", false, "3000";
+    heartbeat_interval: Duration = "heartbeat.interval.ms", false, "3000", int_millis;
     /// Which records are given out.
     isolation: IsolationLevel = "isolation.level", false, "read_uncommitted";
     /// Bytes of one partition in an answer.
     partition_bytes_max: u32 = "max.partition.fetch.bytes", false, "1048576";
     /// After this without a poll the application counts as stuck, and others read what it had.
-    poll_interval_max: Duration = "max.poll.interval.ms", false, "300000", positive;
+    poll_interval_max: Duration = "max.poll.interval.ms", false, "300000", |span| positive(span).and(int_millis(span));
     /// Records that one poll gives.
     poll_records_max: u32 = "max.poll.records", false, "500", positive;
     /// How members of a classic group can have their partitions assigned.
     assignors: Assignors = "partition.assignment.strategy", false, "org.apache.kafka.clients.consumer.RangeAssignor,org.apache.kafka.clients.consumer.CooperativeStickyAssignor";
     /// After this without a heartbeat others read what the member of a classic group had.
-    session_timeout: Duration = "session.timeout.ms", false, "45000";
+    session_timeout: Duration = "session.timeout.ms", false, "45000", int_millis;
 }
 
 impl ConsumerConfig {
@@ -106,14 +107,11 @@ impl ConsumerConfig {
     pub fn with(configs: &[(&str, &str)]) -> Result<Self, ConfigError> {
         let mut config = Self::default();
         for (name, value) in configs {
-            config.set(name, value)?;
+            config.set(name, value.trim())?;
         }
         let wrong = |name, why: &str| Err(ConfigError::InvalidValue { name, why: why.to_owned() });
-        let is_set = |name: &str| configs.iter().any(|(set, _)| *set == name);
+        let is_set = |name: &str| configs.iter().any(|(set, value)| *set == name && !value.trim().is_empty());
         if config.group.is_empty() {
-            if is_set("group.id") {
-                return wrong("group.id", "a group has a name");
-            }
             if config.is_auto_commit && is_set("enable.auto.commit") {
                 return wrong("enable.auto.commit", "without a group.id nothing is committed");
             }
@@ -129,11 +127,8 @@ impl ConsumerConfig {
         {
             return wrong(name, "the group.protocol does not have it");
         }
-        if config.heartbeat_interval >= config.session_timeout {
+        if !config.group.is_empty() && config.heartbeat_interval >= config.session_timeout {
             return wrong("heartbeat.interval.ms", "Heartbeat must be set lower than the session timeout");
-        }
-        if is_set("group.instance.id") && config.instance.is_empty() {
-            return wrong("group.instance.id", "Value must be non-empty");
         }
         Ok(config)
     }
@@ -274,7 +269,9 @@ mod tests {
 
     #[test]
     fn what_one_protocol_has_is_not_set_for_the_other() {
-        let by = |protocol, name, value| ConsumerConfig::with(&[("group.protocol", protocol), (name, value)]);
+        let by = |protocol, name, value| {
+            ConsumerConfig::with(&[("group.id", "g"), ("group.protocol", protocol), (name, value)])
+        };
         assert!(by("classic", "session.timeout.ms", "10000").is_ok());
         assert!(by("Consumer", "group.remote.assignor", "range").is_ok());
         for (name, value) in [

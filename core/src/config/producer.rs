@@ -7,7 +7,7 @@ use super::{
     ConfigError,
     batch::Compression,
     configs,
-    value::{Kind, Value, positive},
+    value::{Kind, Value, int_millis, named, positive},
 };
 
 /// When a batch counts as kept.
@@ -42,7 +42,7 @@ configs! { ProducerConfig;
     /// The codec that batches are compressed with.
     compression: Compression = "compression.type", false, "none";
     /// From the moment a record is in a batch until it is given up.
-    delivery_timeout: Duration = "delivery.timeout.ms", false, "120000";
+    delivery_timeout: Duration = "delivery.timeout.ms", false, "120000", int_millis;
     /// Whether a batch is kept once however often it is sent. Only with `acks=all`.
     is_idempotent: bool = "enable.idempotence", false, "true";
     /// How long a batch that is not full waits for more records.
@@ -62,9 +62,9 @@ configs! { ProducerConfig;
     /// How often a batch is sent again.
     retries: u32 = "retries", false, "2147483647";
     /// After so long without an end the coordinator aborts a transaction.
-    transaction_timeout: Duration = "transaction.timeout.ms", false, "60000";
-    /// Who writes under it does so in transactions, and fences whoever did before. Empty: without them.
-    transactional_id: String = "transactional.id", false, "";
+    transaction_timeout: Duration = "transaction.timeout.ms", false, "60000", int_millis;
+    /// Who writes under it does so in transactions, and fences whoever did before. Not set: without them.
+    transactional_id: String = "transactional.id", false, "", named;
 }
 
 impl ProducerConfig {
@@ -79,7 +79,7 @@ impl ProducerConfig {
     pub fn with(configs: &[(&str, &str)], request_timeout: Duration) -> Result<Self, ConfigError> {
         let mut config = Self::default();
         for (name, value) in configs {
-            config.set(name, value)?;
+            config.set(name, value.trim())?;
         }
         let is_transactional = config.is_transactional();
         let is_set = |name: &str| configs.iter().any(|(set, _)| *set == name);
@@ -94,11 +94,12 @@ impl ProducerConfig {
             if config.retries == 0 {
                 return wrong("retries", "an idempotent producer needs more than 0");
             }
-            if config.in_flight_max > IDEMPOTENT_IN_FLIGHT_MAX {
-                return wrong("max.in.flight.requests.per.connection", "an idempotent producer needs 5 or fewer");
-            }
         }
-        config.is_idempotent &= config.retries > 0 && config.in_flight_max <= IDEMPOTENT_IN_FLIGHT_MAX;
+        // Since Kafka 4.0 this one does not switch idempotence off without a word.
+        if config.is_idempotent && config.in_flight_max > IDEMPOTENT_IN_FLIGHT_MAX {
+            return wrong("max.in.flight.requests.per.connection", "an idempotent producer needs 5 or fewer");
+        }
+        config.is_idempotent &= config.retries > 0;
         let least = config.linger.saturating_add(request_timeout);
         if config.delivery_timeout < least {
             if is_set("delivery.timeout.ms") {
@@ -177,7 +178,7 @@ mod tests {
     #[test]
     fn idempotence_is_refused_only_to_who_asked_for_it() {
         assert_eq!(with(&[]), Ok(ProducerConfig::default()));
-        for (name, value) in [("acks", "1"), ("retries", "0"), ("max.in.flight.requests.per.connection", "6")] {
+        for (name, value) in [("acks", "1"), ("retries", "0")] {
             let Err(ConfigError::InvalidValue { name: refused, .. }) =
                 with(&[(name, value), ("enable.idempotence", "true")])
             else {

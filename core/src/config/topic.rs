@@ -15,6 +15,26 @@ pub const OFFSETS_TOPIC: &str = "__consumer_offsets";
 /// And the one of transactions.
 pub const TRANSACTIONS_TOPIC: &str = "__transaction_state";
 
+pub const TOPIC_NAME_BYTES_MAX: usize = 249;
+
+/// Kafka's rule for the names of topics and of static members (`Topic.validate`): one to 249 of ASCII letters, digits, `.`, `_` and `-`,
+/// but not `.` or `..`.
+///
+/// # Errors
+/// Kafka's words.
+pub fn check_name(name: &str) -> Result<(), String> {
+    let is_legal = |byte: u8| byte.is_ascii_alphanumeric() || matches!(byte, b'.' | b'_' | b'-');
+    Err(match name {
+        "" => "the empty string is not allowed".to_owned(),
+        "." | ".." => format!("'{name}' is not allowed"),
+        _ if name.len() > TOPIC_NAME_BYTES_MAX => {
+            format!("the length of '{name}' is longer than the max allowed length {TOPIC_NAME_BYTES_MAX}")
+        }
+        _ if name.bytes().all(is_legal) => return Ok(()),
+        _ => format!("'{name}' contains one or more characters other than ASCII alphanumerics, '.', '_' and '-'"),
+    })
+}
+
 /// Whether brokers alone write to the topic (`Topic.isInternal`).
 pub fn is_internal(topic: &str) -> bool {
     matches!(topic, OFFSETS_TOPIC | TRANSACTIONS_TOPIC)

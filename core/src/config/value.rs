@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use crate::sorted::SortedSet;
+use crate::{sorted::SortedSet, time::long_millis};
 
 /// The kinds DescribeConfigs knows (`DescribeConfigsResponse.ConfigType`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -50,6 +50,16 @@ pub fn within(number: i64, least: i64, most: i64) -> Result<(), String> {
         _ if number > most => Err(format!("Value must be no more than {most}")),
         _ => Ok(()),
     }
+}
+
+/// The check of a time that Kafka keeps in an INT: up to 24 days.
+pub fn int_millis(span: &Duration) -> Result<(), String> {
+    within(long_millis(*span), 0, i32::MAX.into())
+}
+
+/// The check of a name that is empty as long as it is not set.
+pub fn named(name: &impl AsRef<str>) -> Result<(), String> {
+    if name.as_ref().is_empty() { Err("String must be non-empty".to_owned()) } else { Ok(()) }
 }
 
 /// The check of `max.decompressed.message.bytes`: up to the largest array of a JVM.

@@ -4,11 +4,7 @@ use super::{
     Controller, Decision, catalog::Refused, directories::moved, draft::Draft, image::PartitionRegistration,
     partition_edit::Election,
 };
-use crate::{
-    error::ErrorCode,
-    ids::*,
-    wire::limits::{TOPIC_NAME_BYTES_MAX, cut},
-};
+use crate::{config::topic::TOPIC_NAME_BYTES_MAX, error::ErrorCode, ids::*, wire::limits::cut};
 
 /// What an ElectLeaders asks for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -13,12 +13,7 @@ use super::{
     partition_edit::{Election, PartitionEdit},
     partitions::check_assignment,
 };
-use crate::{
-    error::ErrorCode,
-    ids::*,
-    sorted::SortedSet,
-    wire::limits::{TOPIC_NAME_BYTES_MAX, cut},
-};
+use crate::{config::topic::TOPIC_NAME_BYTES_MAX, error::ErrorCode, ids::*, sorted::SortedSet, wire::limits::cut};
 
 /// Where a partition is to go; without replicas, back to where it was.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -13,8 +13,8 @@ use std::{sync::Arc, time::Duration};
 
 use self::session::{Quiet, Session};
 use crate::{
-    error::ErrorCode, ids::*, purgatory::Ticket, rng::Rng, sorted::SortedMap, time::Instant,
-    wire::limits::TOPIC_NAME_BYTES_MAX,
+    config::topic::TOPIC_NAME_BYTES_MAX, error::ErrorCode, ids::*, purgatory::Ticket, rng::Rng, sorted::SortedMap,
+    time::Instant,
 };
 
 /// Default of `max.incremental.fetch.session.cache.slots`.

@@ -16,8 +16,6 @@ pub const PLAIN_FRAME_BYTES_MAX: usize = 16 * 1024 * 1024;
 const LIST_BYTES_MAX: usize = 2 * 1024 * 1024;
 /// Kafka's own bound of a classic string.
 pub const STRING_BYTES_MAX: usize = i16::MAX as usize;
-/// Kafka's own bound of a topic's name.
-pub const TOPIC_NAME_BYTES_MAX: usize = 249;
 /// Unknown tagged fields of one structure: none is known to be sent by anyone.
 pub const TAGGED_FIELDS_MAX: usize = 64;
 pub const TAGGED_BYTES_MAX: usize = 64 * 1024;

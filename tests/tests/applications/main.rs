@@ -8,11 +8,12 @@
 mod caller;
 mod cluster;
 mod consumers;
+mod edges;
 mod producers;
 
 use std::panic::catch_unwind;
 
-use ottla_tests::effort::Effort;
+use ottla_tests::effort::{Effort, progress};
 
 /// A seed is another run whenever a client asks something sooner or later: what one has found is kept as a test beside that client.
 fn for_each_seed(run: fn(cluster::Cluster)) {
@@ -25,7 +26,12 @@ fn for_each_seed(run: fn(cluster::Cluster)) {
         (_, Effort::Plain) => (1..=30).collect(),
         (_, Effort::Full) => (1..=1_000).collect(),
     };
-    let fails = |seed: &&u64| catch_unwind(|| run(cluster::Cluster::new(**seed, seeds.len() == 1))).is_err();
+    let fails = |seed: &&u64| {
+        if seed.is_multiple_of(100) {
+            progress(format_args!("seed {seed} of {}", seeds.len()));
+        }
+        catch_unwind(|| run(cluster::Cluster::new(**seed, seeds.len() == 1))).is_err()
+    };
     let failed = Vec::from_iter(seeds.iter().filter(fails));
     assert!(failed.is_empty(), "OTTLA_SEEDS: each of {failed:?}");
 }

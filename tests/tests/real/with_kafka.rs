@@ -3,6 +3,7 @@
 mod answers;
 mod apache;
 mod assignor;
+mod client_configs;
 mod clocked;
 mod cluster;
 mod console;

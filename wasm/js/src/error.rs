@@ -112,7 +112,9 @@ impl Refusal {
             ClientError::BadAnswer(_) => Self::kafka(ErrorCode::UnknownServerError, Some(detail)),
             ClientError::Corrupt(_) => Self::kafka(ErrorCode::CorruptMessage, Some(detail)),
             ClientError::Consumer(why) => match why {
-                ConsumerError::CommitFailed(why) => Self { detail: Some(detail), ..(*why).into() },
+                ConsumerError::Unreadable { why, .. } | ConsumerError::CommitFailed(why) => {
+                    Self { detail: Some(detail), ..(*why).into() }
+                }
                 ConsumerError::OutOfRange { .. } => Self::kafka(ErrorCode::OffsetOutOfRange, Some(detail)),
                 _ => Self::new(why.name(), detail),
             },

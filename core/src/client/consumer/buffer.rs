@@ -21,7 +21,11 @@ const ABORT: [u8; 2] = [0, 0];
 
 #[derive(Clone, Debug)]
 pub(super) struct Buffer {
+    /// Of the answer that brought it. What came first is given out first, or a partition that always has more would starve the others.
+    pub arrival: u64,
     batches: VecDeque<Batch>,
+    /// Why nothing more can be read.
+    failure: Option<ClientError>,
     /// What is left of the batch that stood first, and its leader epoch.
     current: Option<(Records, LeaderEpoch, Offset)>,
     isolation: IsolationLevel,
@@ -32,9 +36,20 @@ pub(super) struct Buffer {
 }
 
 impl Buffer {
-    pub fn new(batches: Vec<Batch>, isolation: IsolationLevel, mut aborted: Vec<(Offset, ProducerId)>) -> Self {
+    pub fn new(
+        arrival: u64,
+        batches: Vec<Batch>,
+        isolation: IsolationLevel,
+        mut aborted: Vec<(Offset, ProducerId)>,
+    ) -> Self {
         sort(&mut aborted);
-        Self { batches: batches.into(), current: None, isolation, aborted: aborted.into(), aborting: SortedSet::new() }
+        let (batches, aborted) = (batches.into(), aborted.into());
+        Self { arrival, batches, failure: None, current: None, isolation, aborted, aborting: SortedSet::new() }
+    }
+
+    /// In the place of records: it is told in their turn, and not to who has gone elsewhere meanwhile.
+    pub fn failed(arrival: u64, why: ClientError) -> Self {
+        Self { failure: Some(why), ..Self::new(arrival, Vec::new(), IsolationLevel::ReadUncommitted, Vec::new()) }
     }
 
     /// The next record from `position` on, which moves behind it. `None`: that was all.
@@ -54,7 +69,7 @@ impl Buffer {
                     }
                 }
             }
-            let Some(batch) = self.batches.pop_front() else { return Ok(None) };
+            let Some(batch) = self.batches.pop_front() else { return self.failure.take().map_or(Ok(None), Err) };
             let (epoch, last) = (batch.header().partition_leader_epoch, batch.header().last_offset());
             if self.is_given_out(&batch)? {
                 let records = batch.records(BATCH_BYTES_MAX).map_err(ClientError::Corrupt)?;

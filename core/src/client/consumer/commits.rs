@@ -80,7 +80,10 @@ impl Consumer {
             let why = ClientError::from(ErrorCode::InvalidGroupId);
             return self.answers.push((call, Err(why)));
         }
-        let offsets = offsets.unwrap_or_else(|| self.positions_to_commit());
+        let offsets = offsets.unwrap_or_else(|| {
+            self.note_worked_off();
+            self.worked_off()
+        });
         match offsets.is_empty() {
             true => self.answers.push((call, Ok(Answered::Done))),
             false => {
@@ -95,9 +98,11 @@ impl Consumer {
         positions.map(|(of, position)| PartitionOffset::of(of, position)).collect()
     }
 
-    fn positions_to_commit(&self) -> Vec<PartitionOffset> {
-        let positions = self.partitions.iter().filter_map(|(of, partition)| Some((of, partition.position()?)));
-        positions.map(|(of, position)| PartitionOffset::of(of, position)).collect()
+    /// The application is done with all that it was given.
+    pub(super) fn note_worked_off(&mut self) {
+        for partition in self.partitions.values_mut() {
+            partition.worked_off = partition.position();
+        }
     }
 
     pub(super) fn next_commit(&mut self, now: Instant) -> Option<Question> {

@@ -13,6 +13,8 @@ pub enum ConsumerError {
     OutOfRange { of: NamedPartition, offset: Offset },
     /// Records before `offset` were read that the partition's new leader does not have; from where on, if that is known.
     Truncated { of: NamedPartition, offset: Offset, diverges_at: Option<Offset> },
+    /// The batch there is damaged, or the broker refuses it. It is asked for again until the application seeks past it.
+    Unreadable { of: NamedPartition, offset: Offset, why: Box<ClientError> },
     /// Others may read what was read here again.
     CommitFailed(Box<ClientError>),
     /// The partition is somebody else's.
@@ -26,14 +28,15 @@ impl ConsumerError {
             Self::NoOffset(_) => "no-offset",
             Self::OutOfRange { .. } => "OFFSET_OUT_OF_RANGE",
             Self::Truncated { .. } => "truncated",
-            Self::CommitFailed(why) => why.name(),
+            Self::Unreadable { why, .. } | Self::CommitFailed(why) => why.name(),
             Self::NotAssigned(_) => "not-assigned",
         }
     }
 
     /// The class of the exception that the Java client would throw.
-    pub fn exception(&self) -> &'static str {
-        match self {
+    pub fn exception(&self) -> String {
+        String::from(match self {
+            Self::Unreadable { why, .. } => return why.exception(),
             Self::NoOffset(_) => "NoOffsetForPartitionException",
             Self::OutOfRange { .. } => "OffsetOutOfRangeException",
             Self::Truncated { .. } => "LogTruncationException",
@@ -43,7 +46,7 @@ impl ConsumerError {
                 _ => "CommitFailedException",
             },
             Self::NotAssigned(_) => "IllegalStateException",
-        }
+        })
     }
 }
 
@@ -64,6 +67,7 @@ impl fmt::Display for ConsumerError {
             Self::Truncated { of, offset, diverges_at: None } => {
                 write!(f, "{of} was read up to {offset}, and its new leader knows nothing of that")
             }
+            Self::Unreadable { of, offset, why } => write!(f, "{of} cannot be read at offset {offset}: {why}"),
             Self::CommitFailed(why) => write!(f, "what was read is not committed: {why}"),
             Self::NotAssigned(of) => write!(f, "{of} is not assigned to this consumer"),
         }

@@ -73,12 +73,14 @@ impl Consumer {
     pub(super) fn on_fetched(&mut self, now: Instant, broker: BrokerId, fetched: SessionFetched) -> bool {
         let Some(session) = self.sessions.get_mut(&broker) else { return true };
         session.on_answer(fetched.session);
-        let is_well = fetched.partitions.iter().all(|records| records.error.is_none());
+        self.arrivals += 1;
+        let mut is_well = true;
         for records in fetched.partitions {
+            is_well &= records.error.is_none();
             let session = self.sessions.get(&broker);
             let found = session.and_then(|session| session.find(&records.topic, records.topic_id, records.partition));
             if let Some((of, asked)) = found.map(|(of, asked)| (of.clone(), *asked)) {
-                self.on_records(now, of, asked, records);
+                is_well &= self.on_records(now, of, asked, records);
             }
         }
         is_well
@@ -93,17 +95,20 @@ impl Consumer {
         }
     }
 
-    fn on_records(&mut self, now: Instant, of: NamedPartition, asked: Asked, told: SessionRecords) {
+    /// Whether it may be asked for again at once.
+    fn on_records(&mut self, now: Instant, of: NamedPartition, asked: Asked, told: SessionRecords) -> bool {
         let isolation = self.options.config.isolation;
-        let Some(partition) = self.partitions.get_mut(&of) else { return };
-        // It was given up meanwhile, or is read from elsewhere.
+        let Some(partition) = self.partitions.get_mut(&of) else { return true };
+        // It was given up meanwhile, is read from elsewhere, or has had another leader since.
         let is_awaited = partition.lease == asked.lease
+            && self.topics.leader(&of).is_none_or(|(_, epoch)| epoch <= asked.leader_epoch)
             && matches!(partition.place, Place::At(position) if position.offset == asked.offset);
         if !is_awaited {
-            return;
+            return true;
         }
         if let Some(why) = told.error {
-            return self.on_refused(&of, asked, why);
+            self.on_refused(&of, asked, why);
+            return false;
         }
         partition.end = match isolation {
             IsolationLevel::ReadUncommitted => told.high_watermark,
@@ -113,12 +118,15 @@ impl Consumer {
             partition.nearer = Some((nearer, now + self.options.metadata_age_max));
         }
         if told.records.is_empty() {
-            return;
+            return true;
         }
-        match fetch::batches(told.records, asked.offset) {
-            Ok(batches) => partition.buffer = Some(Buffer::new(batches, isolation, told.aborted)),
-            Err(why) => self.problems.push_back(why),
-        }
+        let batches = fetch::batches(told.records, asked.offset);
+        let is_sound = batches.is_ok();
+        partition.buffer = Some(match batches {
+            Ok(batches) => Buffer::new(self.arrivals, batches, isolation, told.aborted),
+            Err(why) => Buffer::failed(self.arrivals, why),
+        });
+        is_sound
     }
 
     fn on_refused(&mut self, of: &NamedPartition, asked: Asked, why: ClientError) {
@@ -132,11 +140,11 @@ impl Consumer {
                 partition.move_to(Place::Reset(reset));
                 if reset == OffsetReset::None {
                     let (of, offset) = (of.clone(), asked.offset);
-                    self.problems.push_back(ConsumerError::OutOfRange { of, offset }.into());
+                    partition.problem = Some(ConsumerError::OutOfRange { of, offset }.into());
                 }
             }
-            _ if why.is_retriable() => self.topics.is_stale = true,
-            _ => self.problems.push_back(why),
+            _ if why.is_retriable_for_readers() => self.topics.is_stale = true,
+            _ => partition.buffer = Some(Buffer::failed(self.arrivals, why)),
         }
     }
 }

@@ -135,7 +135,11 @@ impl Consumer {
             return;
         }
         if self.membership.standing == Standing::Member && told.epoch >= 0 {
-            (self.membership.epoch, self.membership.beat_at) = (told.epoch, now + told.interval);
+            self.membership.epoch = told.epoch;
+            // What has changed since it was sent is said at once.
+            if self.membership.beat_at > now {
+                self.membership.beat_at = now + told.interval;
+            }
             if let Some(assignment) = told.assignment {
                 self.membership.target = Target::Ids(assignment);
             }
@@ -168,7 +172,7 @@ impl Consumer {
         self.lose_all();
         self.classic.forget();
         (self.membership.standing, self.membership.epoch) = (Standing::Refused, JOINING);
-        self.problems.push_back(why);
+        self.problem = Some(why);
     }
 
     /// Whether asking again, or asking another broker, may help. What is known of the coordinator is forgotten then.

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use super::{buffer::Buffer, errand::Lease};
-use crate::{config::consumer::OffsetReset, ids::*, time::Instant};
+use crate::{client::ClientError, config::consumer::OffsetReset, ids::*, time::Instant};
 
 /// A partition as applications know it.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
@@ -50,6 +50,8 @@ pub(super) struct Partition {
     /// Zero where it was not assigned by a group.
     pub topic_id: TopicId,
     pub place: Place,
+    /// Why it has no position, for the next poll.
+    pub problem: Option<ClientError>,
     /// Whose log the position is known to fit.
     pub leader_epoch: LeaderEpoch,
     /// Where the application was when it asked for more.
@@ -70,6 +72,7 @@ impl Partition {
             lease,
             topic_id,
             place,
+            problem: None,
             leader_epoch: -1,
             worked_off: None,
             is_paused: false,
@@ -89,7 +92,7 @@ impl Partition {
 
     /// Goes on from there. What was fetched is of elsewhere.
     pub fn move_to(&mut self, place: Place) {
-        (self.place, self.buffer) = (place, None);
+        (self.place, self.problem, self.buffer) = (place, None, None);
     }
 
     /// Whom to read from, if not from its leader.

@@ -3,9 +3,10 @@
 use std::sync::Arc;
 
 use super::{
-    Consumer,
+    Consumer, ConsumerError,
+    buffer::Buffer,
     membership::Standing,
-    partition::{NamedPartition, Partition, Place},
+    partition::{NamedPartition, Partition, Place, Position},
 };
 use crate::{client::ClientError, ids::*, record::Record, time::Instant};
 
@@ -33,16 +34,14 @@ impl Consumer {
     /// Records, or what else the application has to hear first. At most `max.poll.records` of them.
     ///
     /// # Errors
-    /// What keeps partitions from being read: `NoOffset`, `OutOfRange`, `Truncated`, a group that refuses the member.
+    /// What keeps partitions from being read: `NoOffset`, `OutOfRange`, `Truncated`, `Unreadable`, a group that refuses the member.
     pub fn poll(&mut self, now: Instant) -> Result<Polled, ClientError> {
         self.polled_at = now;
         if self.subscription.is_shared() && self.membership.standing == Standing::Outside && !self.is_closing {
             self.join(now);
         }
-        for partition in self.partitions.values_mut() {
-            partition.worked_off = partition.position();
-        }
-        if let Some(why) = self.problems.pop_front() {
+        self.note_worked_off();
+        if let Some(why) = self.problem.take() {
             return Err(why);
         }
         if !self.lost.is_empty() {
@@ -58,28 +57,42 @@ impl Consumer {
     fn take_records(&mut self) -> Result<Vec<ConsumerRecord>, ClientError> {
         let mut taken = Vec::new();
         let records_max = self.options.config.poll_records_max as usize;
-        for (of, partition) in
-            self.partitions.iter_mut().filter(|(of, partition)| self.subscription.reads(of, partition))
+        while taken.len() < records_max
+            && let Some(first) = self.readable().filter_map(|(.., buffer)| Some(buffer.as_ref()?.arrival)).min()
         {
-            let Partition { place: Place::At(position), buffer, .. } = partition else { continue };
-            while taken.len() < records_max
-                && let Some(records) = buffer
-            {
-                match records.next(position) {
-                    Ok(Some(record)) => {
-                        let (topic, leader_epoch) = (Arc::clone(&of.topic), position.epoch);
-                        taken.push(ConsumerRecord { topic, partition: of.partition, leader_epoch, record });
-                    }
-                    Ok(None) => *buffer = None,
-                    // What was read before it is given first; it is fetched again, and then told.
-                    Err(_) if !taken.is_empty() => *buffer = None,
-                    Err(why) => {
-                        *buffer = None;
-                        return Err(why);
+            for (of, position, buffer) in self.readable() {
+                while taken.len() < records_max
+                    && let Some(records) = buffer.as_mut().filter(|records| records.arrival == first)
+                {
+                    match records.next(position) {
+                        Ok(Some(record)) => {
+                            let (topic, leader_epoch) = (Arc::clone(&of.topic), position.epoch);
+                            taken.push(ConsumerRecord { topic, partition: of.partition, leader_epoch, record });
+                        }
+                        Ok(None) => *buffer = None,
+                        // What was read before it is given first.
+                        Err(why) if !taken.is_empty() => {
+                            *records = Buffer::failed(first, why);
+                            return Ok(taken);
+                        }
+                        Err(why) => {
+                            *buffer = None;
+                            let (of, offset, why) = (of.clone(), position.offset, Box::new(why));
+                            return Err(ConsumerError::Unreadable { of, offset, why }.into());
+                        }
                     }
                 }
             }
         }
         Ok(taken)
+    }
+
+    /// The partitions whose records may be given out.
+    fn readable(&mut self) -> impl Iterator<Item = (&NamedPartition, &mut Position, &mut Option<Buffer>)> {
+        let wanted = self.partitions.iter_mut().filter(|(of, partition)| self.subscription.reads(of, partition));
+        wanted.filter_map(|(of, partition)| match partition {
+            Partition { place: Place::At(position), buffer, .. } => Some((of, position, buffer)),
+            _ => None,
+        })
     }
 }

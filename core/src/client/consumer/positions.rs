@@ -107,6 +107,8 @@ impl Consumer {
             let Some((_, epoch)) = self.topics.leader(of).filter(|(_, epoch)| *epoch > partition.leader_epoch) else {
                 continue;
             };
+            // The new leader may have other records in their place, which would be passed over.
+            partition.buffer = None;
             match partition.place {
                 Place::At(position) if position.epoch.is_some_and(|read| read < epoch) => {
                     partition.place = Place::Unsure(position);
@@ -123,7 +125,7 @@ impl Consumer {
         let Some((of, partition)) = self.leased(lease) else { return };
         let Place::Unsure(position) = partition.place else { return };
         match end {
-            Some((_, end)) if end >= position.offset => partition.place = Place::At(position),
+            Some((_, end)) if end >= position.offset => partition.move_to(Place::At(position)),
             Some((epoch, end)) if reset != OffsetReset::None => {
                 partition.move_to(Place::At(Position { offset: end, epoch: Some(epoch) }));
             }
@@ -131,7 +133,7 @@ impl Consumer {
             end => {
                 partition.place = Place::Reset(OffsetReset::None);
                 let (offset, diverges_at) = (position.offset, end.map(|(_, end)| end));
-                self.problems.push_back(ConsumerError::Truncated { of, offset, diverges_at }.into());
+                partition.problem = Some(ConsumerError::Truncated { of, offset, diverges_at }.into());
                 return;
             }
         }
@@ -146,8 +148,11 @@ impl Consumer {
         found.map(|(of, partition)| (of.clone(), partition))
     }
 
-    /// Partitions that nobody has said of where to read them.
-    pub(super) fn check_places(&self) -> Result<(), ClientError> {
+    /// Why a partition has no position; or those that nobody has said of where to read them.
+    pub(super) fn check_places(&mut self) -> Result<(), ClientError> {
+        if let Some(why) = self.partitions.values_mut().find_map(|partition| partition.problem.take()) {
+            return Err(why);
+        }
         let nowhere = |partition: &Partition| partition.place == Place::Reset(OffsetReset::None);
         let nowhere = self.partitions.iter().filter(|(_, partition)| nowhere(partition)).map(|(of, _)| of.clone());
         let nowhere: Vec<NamedPartition> = nowhere.collect();

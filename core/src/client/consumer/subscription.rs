@@ -90,11 +90,14 @@ impl Consumer {
     /// In place of what it was subscribed to. It joins the group with the next poll.
     ///
     /// # Errors
-    /// `InvalidGroupId` without `group.id`; `InvalidRegularExpression`, of which the other protocol's members hear from their
-    /// coordinator.
+    /// `InvalidGroupId` without `group.id`; `InvalidTopicException`; `InvalidRegularExpression`, of which the other protocol's
+    /// members hear from their coordinator.
     pub fn subscribe(&mut self, now: Instant, mut to: Subscription) -> Result<(), ClientError> {
         if to.is_shared() && self.options.config.group.is_empty() {
             return Err(ErrorCode::InvalidGroupId.into());
+        }
+        if let Some(why) = to.names().iter().find_map(|name| ClientError::of_topic(name)) {
+            return Err(why);
         }
         let pattern = to.regex().filter(|_| self.is_classic()).map(Pattern::new).transpose();
         let pattern = pattern.map_err(|why| ClientError::Kafka(ErrorCode::InvalidRegularExpression, Some(why)))?;
@@ -117,7 +120,7 @@ impl Consumer {
     fn give_up_all(&mut self, now: Instant) {
         self.lose_all();
         self.lost.clear();
-        self.problems.clear();
+        self.problem = None;
         self.leave_group(now);
     }
 

@@ -3,6 +3,7 @@
 mod buffer;
 mod classic;
 mod commits;
+mod fetches;
 mod group;
 mod machine;
 mod positions;

@@ -108,6 +108,7 @@ impl Accumulator {
                     queue.open(ProducerBatch::open(self.next_batch, arrival.settings, ratio, reserved, now), arrival)
                 }
             };
+            held.partitioner.rounds += u64::from(record.partition.is_none());
             if is_free {
                 held.partitioner.on_appended(appended, batch_bytes, queue.is_full());
             }

@@ -24,14 +24,14 @@ pub(super) struct Partitioner {
     /// Where records without a key go, and how many bytes went there since it was chosen.
     current: Option<PartitionIndex>,
     produced_bytes: u64,
-    /// Records that went round.
-    rounds: u32,
+    /// Records that named no partition and are in a batch. One that waits for room is asked about many times, and counts once.
+    pub rounds: u64,
 }
 
 impl Partitioner {
     /// Where the record has to go. `None`: where the others go.
     pub fn destined(
-        &mut self,
+        &self,
         options: &ClientOptions,
         topic: &str,
         record: &Serialized,
@@ -45,8 +45,7 @@ impl Partitioner {
             return Some(own(topic, record.key.as_deref(), record.value.as_deref(), count));
         }
         if options.producer.partitioner == PartitionerClass::RoundRobin {
-            self.rounds = self.rounds.wrapping_add(1);
-            return nth_with_leader(leaders, u64::from(self.rounds - 1));
+            return nth_with_leader(leaders, self.rounds);
         }
         let key = record.key.as_ref().filter(|_| !options.producer.ignores_keys)?;
         Some(partition_for_key(key, count))

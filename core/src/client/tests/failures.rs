@@ -187,7 +187,7 @@ fn without_anyone_to_ask_calls_time_out() {
 fn what_no_request_can_say_is_refused_at_once() {
     let mut stage = Stage::new(Script::default());
     let call = stage.ask(Question::Fetch(FetchFrom::new(&"x".repeat(250), 0, 0)));
-    assert_eq!(stage.result(call), Some(&Err(ErrorCode::InvalidTopicException.into())));
+    assert!(matches!(stage.result(call), Some(Err(ClientError::Kafka(ErrorCode::InvalidTopicException, _)))));
     let call = stage.ask(Question::Fetch(FetchFrom { wait: Duration::MAX, ..FetchFrom::new("t", 0, 0) }));
     assert!(matches!(stage.result(call), Some(Err(ClientError::Invalid(_)))));
 }
@@ -224,4 +224,11 @@ fn the_same_seed_does_the_same() {
     };
     assert_eq!(story(5), story(5));
     assert_ne!(story(5).1, story(6).1);
+}
+
+#[test]
+fn what_is_damaged_in_a_log_is_not_asked_for_again() {
+    let mut stage = Stage::new(Script::default());
+    stage.script.next(Api::Fetch, Reaction::Error(ErrorCode::CorruptMessage));
+    assert_eq!(stage.answer_to(Question::Fetch(FetchFrom::new("t", 0, 0))), Err(ErrorCode::CorruptMessage.into()));
 }

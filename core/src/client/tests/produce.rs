@@ -262,3 +262,15 @@ fn records_pass_the_applications_own_hands() {
     let new = NewRecords { records: vec![free], ..NewRecords::default() };
     assert_eq!(first(stage.answer_to(Question::Produce(new))).map(|kept| kept.partition), Ok(1));
 }
+
+#[test]
+fn a_record_that_waits_for_room_takes_one_turn_of_a_round_robin() {
+    let class = ("partitioner.class", "org.apache.kafka.clients.producer.RoundRobinPartitioner");
+    let mut stage = Stage::with_configs(Script::default(), &[class, ("batch.size", "0"), ("buffer.memory", "150")]);
+    let records = vec![ProducerRecord { partition: None, ..record(0, "a") }; 6];
+    let Ok(Reply::Produce(all)) = stage.answer_to(Question::Produce(NewRecords { records, ..NewRecords::default() }))
+    else {
+        panic!("the call was refused")
+    };
+    assert_eq!(Vec::from_iter(all.into_iter().map(|kept| kept.unwrap().partition)), [0, 1, 0, 1, 0, 1]);
+}

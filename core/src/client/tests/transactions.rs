@@ -271,3 +271,19 @@ fn a_commit_that_is_called_twice_is_asked_for_once() {
     }
     assert_eq!(ends(&stage), [true]);
 }
+
+#[test]
+fn offsets_that_are_refused_leave_the_transaction_as_the_refusal_says() {
+    // Whether they may be sent again, and whether it may be aborted.
+    for (error, expected) in [
+        (ErrorCode::NotCoordinator, [true, true]),
+        (ErrorCode::IllegalGeneration, [false, true]),
+        (ErrorCode::TransactionAbortable, [false, true]),
+        (ErrorCode::ProducerFenced, [false, false]),
+    ] {
+        let mut stage = begun();
+        stage.script.next(Api::TxnOffsetCommit, Reaction::Error(error));
+        assert_eq!(stage.answer_to(offsets()), Err(error.into()));
+        assert_eq!([offsets(), ABORT].map(|question| stage.answer_to(question).is_ok()), expected, "{error}");
+    }
+}

@@ -4,8 +4,12 @@ use std::sync::Arc;
 
 use super::{Catalog, Change, Refused, Topic, partitions::check_assignments};
 use crate::{
-    config::topic::is_internal, controller::config_edit::checked_topic_config, error::ErrorCode, ids::*, rng::Rng,
-    sorted::SortedMap, wire::limits::TOPIC_NAME_BYTES_MAX,
+    config::topic::{check_name, is_internal},
+    controller::config_edit::checked_topic_config,
+    error::ErrorCode,
+    ids::*,
+    rng::Rng,
+    sorted::SortedMap,
 };
 
 /// What a client wants of a topic that is not there yet.
@@ -34,25 +38,9 @@ impl NewTopic {
     }
 }
 
-/// Kafka's rule for names (`Topic.validate`): one to 249 of ASCII letters, digits, `.`, `_` and `-`, but not `.` or `..`.
 pub fn check_topic_name(name: &str) -> Result<(), Refused> {
-    let refuse =
-        |why: String| Err(Refused::new(ErrorCode::InvalidTopicException, format!("Topic name is invalid: {why}")));
-    if name.is_empty() {
-        return refuse("the empty string is not allowed".to_owned());
-    }
-    if name == "." || name == ".." {
-        return refuse(format!("'{name}' is not allowed"));
-    }
-    if name.len() > TOPIC_NAME_BYTES_MAX {
-        return refuse(format!("the length of '{name}' is longer than the max allowed length {TOPIC_NAME_BYTES_MAX}"));
-    }
-    if !name.bytes().all(|byte| byte.is_ascii_alphanumeric() || matches!(byte, b'.' | b'_' | b'-')) {
-        return refuse(format!(
-            "'{name}' contains one or more characters other than ASCII alphanumerics, '.', '_' and '-'"
-        ));
-    }
-    Ok(())
+    check_name(name)
+        .map_err(|why| Refused::new(ErrorCode::InvalidTopicException, format!("Topic name is invalid: {why}")))
 }
 
 impl Catalog {

@@ -67,15 +67,17 @@ impl Visitor {
             seed: u64::from(self.life) << 32 | u64::from(self.index),
         });
         let topics = topics.iter();
-        if config.group.is_empty() {
+        let (read, news) = (VecDeque::new(), Vec::new());
+        let reader = self.reader.insert(Reader { config, stalls_until: now, read, read_count: 0, news });
+        if reader.config.group.is_empty() {
             consumer.assign(now, topics.map(|topic| NamedPartition::new(topic, 0)).collect());
         } else {
             let topics = Subscription::Topics(topics.map(|topic| (&**topic).into()).collect());
-            consumer.subscribe(now, topics).expect("topics can be subscribed to by name");
+            if let Err(why) = consumer.subscribe(now, topics) {
+                reader.note(Err(why));
+            }
         }
         self.member = Some(consumer);
-        let (read, news) = (VecDeque::new(), Vec::new());
-        self.reader = Some(Reader { config, stalls_until: now, read, read_count: 0, news });
     }
 
     pub(in crate::world) fn unsubscribe(&mut self, now: Instant) {

@@ -40,7 +40,7 @@ fn of_an_aborted_transaction_nothing_is_given_to_who_reads_what_is_committed() {
         (IsolationLevel::ReadCommitted, vec![(0, 1)], vec!["kept", "kept too"]),
         (IsolationLevel::ReadUncommitted, Vec::new(), vec!["aborted", "kept", "kept too"]),
     ] {
-        let mut buffer = Buffer::new(log(), isolation, aborted);
+        let mut buffer = Buffer::new(1, log(), isolation, aborted);
         let mut position = Position::at(0);
         let mut values = Vec::new();
         while let Some(record) = buffer.next(&mut position).unwrap() {

@@ -108,3 +108,14 @@ fn an_application_asks_what_was_committed_as_anybody_may() {
     let [(_, Question::OffsetFetch { member, .. })] = &consumer.next(now)[..] else { panic!("it asks something else") };
     assert_eq!((&*member.id, member.epoch), ("", -1));
 }
+
+#[test]
+fn a_commit_of_its_own_accord_does_not_go_behind_what_the_application_has_committed() {
+    let mut stage = Stage::member(&[], &[0]);
+    stage.append(0, &["a", "b"]);
+    stage.run();
+    assert_eq!(stage.values(), ["a", "b"]);
+    stage.consumer.commit(stage.now.monotonic, CallId(1), None);
+    stage.wait(Duration::from_secs(6));
+    assert_eq!(stage.committed[&0].offset, 2);
+}

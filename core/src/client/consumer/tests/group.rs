@@ -118,3 +118,15 @@ fn who_was_refused_has_nothing_to_wait_for_when_it_closes() {
     stage.consumer.close(stage.now.monotonic);
     assert!(stage.consumer.is_gone());
 }
+
+#[test]
+fn what_changes_while_a_heartbeat_is_under_way_is_said_right_after_it() {
+    let mut stage = Stage::member(&[("enable.auto.commit", "false")], &[0]);
+    stage.now.monotonic = stage.now.monotonic + Duration::from_secs(5);
+    let [(errand, beat)] = stage.consumer.next(stage.now).try_into().unwrap();
+    stage.consumer.subscribe(stage.now.monotonic, Subscription::Topics(vec!["t".into(), "u".into()])).unwrap();
+    stage.answer(errand, beat);
+    stage.errands();
+    stage.run();
+    assert_eq!(stage.errands(), [Errand::Heartbeat]);
+}

@@ -49,6 +49,10 @@ pub struct Stage {
     pub consumer: Consumer,
     pub now: Now,
     pub leader_epoch: LeaderEpoch,
+    /// Of partitions that another broker leads.
+    pub leaders: SortedMap<PartitionIndex, BrokerId>,
+    /// What is said to who fetches a partition from an offset.
+    pub errors: SortedMap<(PartitionIndex, Offset), ErrorCode>,
     /// What the group's member is to have.
     pub assigned: Vec<PartitionIndex>,
     pub member_epoch: i32,
@@ -59,8 +63,8 @@ pub struct Stage {
     /// A replica that is nearer than the leader, and up to where it has records.
     pub nearer: Option<(BrokerId, Offset)>,
     sessions: SortedMap<BrokerId, SortedMap<PartitionIndex, Remembered>>,
-    /// A fetch that waits for records.
-    waiting: Option<SessionFetch>,
+    /// Fetches that wait for records.
+    waiting: Vec<SessionFetch>,
     /// The next answer to such an errand.
     pub refusals: Vec<(Errand, ErrorCode)>,
     pub asked: Vec<(Errand, Question)>,
@@ -76,6 +80,8 @@ impl Stage {
             consumer: Consumer::new(options(configs)),
             now: Now { monotonic: Instant::from_millis(1_000), wall: Timestamp(1_700_000_000_000) },
             leader_epoch: 3,
+            leaders: SortedMap::new(),
+            errors: SortedMap::new(),
             assigned: Vec::new(),
             member_epoch: 1,
             committed: SortedMap::new(),
@@ -83,7 +89,7 @@ impl Stage {
             epoch_end: None,
             nearer: None,
             sessions: SortedMap::new(),
-            waiting: None,
+            waiting: Vec::new(),
             refusals: Vec::new(),
             asked: Vec::new(),
             others: Vec::new(),
@@ -140,7 +146,7 @@ impl Stage {
     /// Longer than a broker waits for records.
     pub fn wait(&mut self, time: Duration) {
         self.now.monotonic = self.now.monotonic + time;
-        if let Some(fetch) = self.waiting.take() {
+        for fetch in std::mem::take(&mut self.waiting) {
             let news = self.tell(fetch.broker, self.news(&fetch));
             self.consumer.on_reply(self.now.monotonic, Errand::Fetch(fetch.broker), Ok(news));
         }
@@ -154,7 +160,7 @@ impl Stage {
 
     /// Answers everything but a fetch that there is nothing for.
     pub fn run(&mut self) {
-        if let Some(fetch) = self.waiting.take() {
+        for fetch in std::mem::take(&mut self.waiting) {
             self.answer(Errand::Fetch(fetch.broker), Question::SessionFetch(fetch));
         }
         loop {
@@ -180,7 +186,7 @@ impl Stage {
         }
     }
 
-    fn reply(&mut self, question: Question) -> Option<Reply> {
+    pub fn reply(&mut self, question: Question) -> Option<Reply> {
         Some(match question {
             Question::FindCoordinator { .. } => Reply::Coordinator(BROKER),
             Question::Metadata { .. } => Reply::Metadata(self.metadata()),
@@ -237,7 +243,7 @@ impl Stage {
         let partition = |partition: &PartitionIndex| PartitionMetadata {
             partition: *partition,
             error: None,
-            leader: Some(BROKER),
+            leader: Some(self.leaders.get(partition).copied().unwrap_or(BROKER)),
             leader_epoch: self.leader_epoch,
             replicas: vec![BROKER],
             in_sync: vec![BROKER],
@@ -261,7 +267,7 @@ impl Stage {
         let news = self.news(&fetch);
         if !news.iter().any(is_urgent) {
             // It was said, and is not said again.
-            self.waiting = Some(SessionFetch { epoch: fetch.epoch.max(1), ..fetch });
+            self.waiting.push(SessionFetch { epoch: fetch.epoch.max(1), ..fetch });
             return None;
         }
         Some(self.tell(fetch.broker, news))
@@ -279,11 +285,12 @@ impl Stage {
             let batches =
                 log.filter(|batch| preferred.is_none() && (asked.offset..end).contains(&batch.header().last_offset()));
             let records: Vec<u8> = batches.flat_map(|batch| batch.to_bytes().to_vec()).collect();
+            let beyond = (asked.offset > end).then_some(ErrorCode::OffsetOutOfRange);
             let told = SessionRecords {
                 topic: String::new(),
                 topic_id: TOPIC,
                 partition: *index,
-                error: (asked.offset > end).then(|| ErrorCode::OffsetOutOfRange.into()),
+                error: self.errors.get(&(*index, asked.offset)).copied().or(beyond).map(Into::into),
                 high_watermark: end,
                 last_stable_offset: end,
                 log_start: 0,
