@@ -1,5 +1,6 @@
 /** Producers and consumers that live in the engine, and what else clients ask of the cluster. */
 
+import { OttlaError } from '../public/error.js';
 import type { ClusterOptions, NewRecord } from '../public/types.js';
 import type { Engine } from './engine.js';
 
@@ -9,6 +10,17 @@ export type ClientKind = 'producer' | 'consumer';
 export interface EngineClient {
   ask(what: unknown, signal?: AbortSignal): Promise<unknown>;
   end(): Promise<void>;
+}
+
+/** Asks a last thing of it, and ends it. There is nothing to end of one that was refused, or whose cluster has ended. */
+export async function takeLeave(opening: Promise<EngineClient> | undefined, last: unknown): Promise<void> {
+  const client = await opening?.catch(() => undefined);
+  try {
+    await client?.ask(last);
+    await client?.end();
+  } catch (error) {
+    if (!(error instanceof OttlaError && error.code === 'closed')) throw error;
+  }
 }
 
 export class Clients {

@@ -116,7 +116,7 @@ class Serving {
       case 'askBroker':
         return dated(await loaded(this.#broker).ask(args[0]));
       case 'read':
-        return this.#connections.get(args[0] as number)?.read();
+        return this.#read(args[0] as number);
       case 'closeConnection':
         return this.#close(args[0] as number);
       case 'openClient':
@@ -206,6 +206,13 @@ class Serving {
     const number = this.#nextConnection++;
     this.#connections.set(number, connection);
     return number;
+  }
+
+  /** Nothing: the broker has closed it, and nobody else need. */
+  async #read(connection: number): Promise<Uint8Array | undefined> {
+    const bytes = await this.#connections.get(connection)?.read();
+    if (!bytes) this.#close(connection);
+    return bytes;
   }
 
   #close(connection: number): void {

@@ -17,12 +17,14 @@ import base from '../internal/style/base.css?inline';
 import cluster from '../internal/style/cluster.css?inline';
 import controls from '../internal/style/controls.css?inline';
 import layout from '../internal/style/layout.css?inline';
+import metadata from '../internal/style/metadata.css?inline';
 import path from '../internal/style/path.css?inline';
 import records from '../internal/style/records.css?inline';
+import strip from '../internal/style/strip.css?inline';
 import type { ClusterOptions } from './types.js';
 
 export class OttlaPlayground extends LitElement {
-  static override styles = [base, layout, controls, cluster, path, records].map(unsafeCSS);
+  static override styles = [base, layout, controls, cluster, metadata, strip, path, records].map(unsafeCSS);
 
   #session: Session | undefined;
   #home: Home = 'live';

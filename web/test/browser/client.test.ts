@@ -210,6 +210,18 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
     expect(found).toEqual([['flush'], ['flush', 'disconnect']]);
   });
 
+  test('clients can be disconnected whatever has become of them and of their cluster', async () => {
+    const found = await tab.look(`${OPEN}
+      const consumer = kafka.consumer({ groupId: 'g' });
+      const refused = kafka.producer({ config: { 'max.in.flight.requests.per.connection': '6' } });
+      const told = [await refusal(consumer.subscribe({ topics: ['a b'] })), await refusal(refused.connect())];
+      await producer.connect();
+      await cluster.stop();
+      for (const client of [consumer, refused, producer]) await client.disconnect();
+      return told;`);
+    expect(found).toEqual(['INVALID_TOPIC_EXCEPTION', 'INVALID_CONFIG']);
+  });
+
   test('a number that is none is refused, and not taken for another', async () => {
     const found = await tab.look(`${OPEN}
       await producer.send({ topic: 't', messages: [{ value: 'a', partition: 0 }] });

@@ -1,6 +1,6 @@
 /** Reads topics together with the other members of its group, by KIP-848 unless its 'group.protocol' is 'classic'. */
 
-import type { Clients, EngineClient } from '../../internal/clients.js';
+import { takeLeave, type Clients, type EngineClient } from '../../internal/clients.js';
 import { checkNames } from '../../internal/given.js';
 import { OttlaError } from '../error.js';
 import type { ClusterOptions, StoredRecord, Topic, TopicPartition } from '../types.js';
@@ -273,10 +273,9 @@ export class Consumer implements AsyncDisposable {
     // A loop over its messages may be in the middle of one, and may be who has called this.
     await this.#polling?.catch(() => {});
     await this.#giveAllBack();
-    const client = await this.#client;
+    const client = this.#client;
     this.#client = undefined;
-    await client?.ask({ close: { withinMs: CLOSE_MS } });
-    await client?.end();
+    await takeLeave(client, { close: { withinMs: CLOSE_MS } });
   }
 
   [Symbol.asyncDispose](): Promise<void> {

@@ -1,6 +1,12 @@
 /** Sends records: partitioned, gathered in batches and sent again as Kafka's own producer does. */
 
-import type { Clients, EngineClient, NewMessage, TransactionStep } from '../../internal/clients.js';
+import {
+  takeLeave,
+  type Clients,
+  type EngineClient,
+  type NewMessage,
+  type TransactionStep,
+} from '../../internal/clients.js';
 import { checkNames, checkRecords, RECORD } from '../../internal/given.js';
 import type { ClusterOptions, NewRecord, Pipeline, ProduceRequest } from '../types.js';
 
@@ -99,10 +105,9 @@ export class Producer implements AsyncDisposable {
 
   /** Sends what is left first. */
   async disconnect(): Promise<void> {
-    const client = await this.#client;
+    const client = this.#client;
     this.#client = undefined;
-    await client?.ask('flush');
-    await client?.end();
+    await takeLeave(client, 'flush');
   }
 
   [Symbol.asyncDispose](): Promise<void> {
