@@ -102,7 +102,7 @@ pub struct Consumer {
     rebalance: Rebalance,
     topics: Topics,
     partitions: SortedMap<NamedPartition, Partition>,
-    leases: u64,
+    last_lease: Lease,
     /// Partitions that the coordinator is asked of.
     looked_up: Vec<Lease>,
     sessions: SortedMap<BrokerId, Session>,
@@ -111,7 +111,7 @@ pub struct Consumer {
     commits: Commits,
     finds: SortedMap<CallId, Find>,
     polled_at: Instant,
-    /// What its group has refused, for the next poll.
+    /// What is wrong beyond one partition, for the next poll.
     problem: Option<ClientError>,
     lost: Vec<NamedPartition>,
     answers: Vec<(CallId, Result<Answered, ClientError>)>,
@@ -131,7 +131,7 @@ impl Consumer {
             rebalance: Rebalance::Settled,
             topics: Topics::default(),
             partitions: SortedMap::new(),
-            leases: 0,
+            last_lease: Lease::default(),
             looked_up: Vec::new(),
             sessions: SortedMap::new(),
             arrivals: 0,
@@ -286,7 +286,7 @@ impl Consumer {
             (Errand::Leave, _) => self.on_left(),
             (_, Reply::Coordinator(broker)) => self.membership.coordinator = Some(broker),
             (_, Reply::ConsumerGroupHeartbeat(told)) => self.on_told(now, told),
-            (Errand::Committed, Reply::OffsetFetch(offsets)) => self.on_committed(&offsets),
+            (Errand::Committed, Reply::OffsetFetch(offsets)) => self.on_committed(now, &offsets),
             (_, Reply::OffsetCommit) => self.on_commit_kept(),
             (Errand::Start(lease), Reply::ListOffsets(found)) => self.on_start(lease, found),
             (Errand::Validate(lease), Reply::OffsetForLeaderEpoch(end)) => self.on_validated(lease, end),
@@ -310,6 +310,7 @@ impl Consumer {
                     partition.problem = Some(why);
                 }
             }
+            Errand::Validate(_) => self.topics.is_stale = true,
             _ => {}
         }
     }
@@ -320,11 +321,6 @@ impl Consumer {
             Some(ErrorCode::StaleMemberEpoch | ErrorCode::UnknownMemberId) => self.membership.beat_at = now,
             _ => _ = self.problem.get_or_insert(why),
         }
-    }
-
-    fn next_lease(&mut self) -> Lease {
-        self.leases += 1;
-        Lease(self.leases)
     }
 
     /// Calls that are answered.

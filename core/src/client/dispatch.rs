@@ -185,9 +185,12 @@ impl Question {
             }
             Self::Fetch(from) => fetch::request(head, from, place),
             Self::SessionFetch(fetch) => fetch::session::request(head, fetch),
-            Self::OffsetForLeaderEpoch { topic, partition, epoch } => {
-                offset_for_leader_epoch::request(head, (topic, *partition), *epoch, place)
-            }
+            Self::OffsetForLeaderEpoch { topic, partition, epoch, leader_epoch } => offset_for_leader_epoch::request(
+                head,
+                (topic, *partition),
+                *epoch,
+                place.leader_epoch.max(*leader_epoch),
+            ),
             Self::FindCoordinator { group } => find_coordinator::request(head, group),
             Self::ConsumerGroupHeartbeat { beat, .. } => consumer_group_heartbeat::request(head, beat),
             Self::JoinGroup { member, joining, .. } => join_group::request(head, member, joining),

@@ -10,7 +10,6 @@ use kafka_wire_core::StrBytes;
 use super::{
     ClientError,
     message::{Answer, Head},
-    metadata::Place,
 };
 use crate::{effect::Frame, ids::*};
 
@@ -21,10 +20,10 @@ pub(super) fn request(
     head: Head<'_>,
     (topic, partition): (&str, PartitionIndex),
     epoch: LeaderEpoch,
-    place: &Place,
+    leader_epoch: LeaderEpoch,
 ) -> Result<Frame, ClientError> {
     let mut asked = OffsetForLeaderPartition::default();
-    (asked.partition, asked.leader_epoch, asked.current_leader_epoch) = (partition, epoch, place.leader_epoch);
+    (asked.partition, asked.leader_epoch, asked.current_leader_epoch) = (partition, epoch, leader_epoch);
     let mut asked_topic = OffsetForLeaderTopic::default();
     (asked_topic.topic, asked_topic.partitions) = (StrBytes::from(topic), vec![asked]);
     let mut request = OffsetForLeaderEpochRequest::default();

@@ -83,6 +83,8 @@ pub enum Question {
         topic: String,
         partition: PartitionIndex,
         epoch: LeaderEpoch,
+        /// No earlier leader is to answer.
+        leader_epoch: LeaderEpoch,
     },
     /// Which broker coordinates the group.
     FindCoordinator {

@@ -59,12 +59,13 @@ impl Buffer {
                 match records.next().transpose().map_err(ClientError::Corrupt)? {
                     Some(record) if record.offset < position.offset => continue,
                     Some(record) => {
-                        *position = Position { offset: record.offset + 1, epoch: Some(*epoch) };
+                        *position = Position { offset: record.offset.saturating_add(1), epoch: Some(*epoch) };
                         return Ok(Some(record));
                     }
                     None => {
                         // Compaction leaves batches that end behind their last record.
-                        *position = Position { offset: position.offset.max(*last + 1), epoch: Some(*epoch) };
+                        *position =
+                            Position { offset: position.offset.max(last.saturating_add(1)), epoch: Some(*epoch) };
                         self.current = None;
                     }
                 }
@@ -75,7 +76,7 @@ impl Buffer {
                 let records = batch.records(BATCH_BYTES_MAX).map_err(ClientError::Corrupt)?;
                 self.current = Some((records, epoch, last));
             } else {
-                *position = Position { offset: position.offset.max(last + 1), epoch: Some(epoch) };
+                *position = Position { offset: position.offset.max(last.saturating_add(1)), epoch: Some(epoch) };
             }
         }
     }

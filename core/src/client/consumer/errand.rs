@@ -16,7 +16,15 @@ const REST_MAX: Duration = Duration::from_secs(1);
 
 /// Names a partition for as long as it is read: an answer that was asked for before it was given up is nobody's.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Lease(pub(super) u64);
+pub struct Lease(u64);
+
+impl Lease {
+    /// Of the last one that was given, which it becomes.
+    pub(super) fn next(&mut self) -> Self {
+        self.0 += 1;
+        *self
+    }
+}
 
 /// What a question of a consumer was for. One of each is under way at most.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

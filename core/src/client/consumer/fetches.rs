@@ -88,6 +88,9 @@ impl Consumer {
 
     pub(super) fn on_fetch_failed(&mut self, broker: BrokerId, why: &ClientError) {
         self.sessions.entry(broker).or_default().on_error(why);
+        if matches!(why, ClientError::BadAnswer(_) | ClientError::Unsupported(_)) {
+            self.problem.get_or_insert_with(|| why.clone());
+        }
         // Whoever does not answer may not lead any more.
         self.topics.is_stale = true;
         for partition in self.partitions.values_mut() {
@@ -107,7 +110,7 @@ impl Consumer {
             return true;
         }
         if let Some(why) = told.error {
-            self.on_refused(&of, asked, why);
+            self.on_refused(now, &of, asked, why);
             return false;
         }
         partition.end = match isolation {
@@ -129,13 +132,16 @@ impl Consumer {
         is_sound
     }
 
-    fn on_refused(&mut self, of: &NamedPartition, asked: Asked, why: ClientError) {
+    fn on_refused(&mut self, now: Instant, of: &NamedPartition, asked: Asked, why: ClientError) {
         let reset = self.options.config.offset_reset;
         let Some(partition) = self.partitions.get_mut(of) else { return };
         let is_of_leader = partition.nearer.take().is_none();
+        let read_in = partition.position().and_then(|position| position.epoch);
+        let is_ahead = partition.end < 0 && now < partition.may_be_ahead_until && read_in > Some(asked.leader_epoch);
         match why.code() {
             // Whoever follows may lag behind what its leader has shown.
             Some(ErrorCode::OffsetOutOfRange) if !is_of_leader => {}
+            Some(ErrorCode::OffsetOutOfRange) if is_ahead => self.topics.is_stale = true,
             Some(ErrorCode::OffsetOutOfRange) => {
                 partition.move_to(Place::Reset(reset));
                 if reset == OffsetReset::None {

@@ -52,8 +52,11 @@ pub(super) struct Partition {
     pub place: Place,
     /// Why it has no position, for the next poll.
     pub problem: Option<ClientError>,
-    /// Whose log the position is known to fit.
+    /// Whose log the position is known to fit, or is being asked about.
     pub leader_epoch: LeaderEpoch,
+    /// For so long the group's offset may be of a leader that this consumer has not heard of. Not for ever: it may as well be of an
+    /// earlier topic of that name.
+    pub may_be_ahead_until: Instant,
     /// Where the application was when it asked for more.
     pub worked_off: Option<Position>,
     pub is_paused: bool,
@@ -74,6 +77,7 @@ impl Partition {
             place,
             problem: None,
             leader_epoch: -1,
+            may_be_ahead_until: Instant::default(),
             worked_off: None,
             is_paused: false,
             is_revoked: false,

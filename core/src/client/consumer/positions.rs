@@ -16,7 +16,7 @@ use crate::{
     },
     config::consumer::{IsolationLevel, OffsetReset},
     ids::{LeaderEpoch, Offset},
-    time::{self, Now, Timestamp},
+    time::{self, Instant, Now, Timestamp},
 };
 
 impl Consumer {
@@ -47,7 +47,8 @@ impl Consumer {
                     }
                 }
                 Place::Unsure(Position { epoch: Some(epoch), .. }) => {
-                    let question = Question::OffsetForLeaderEpoch { topic, partition, epoch };
+                    let leader_epoch = self.topics.leader(&of).map_or(-1, |(_, epoch)| epoch);
+                    let question = Question::OffsetForLeaderEpoch { topic, partition, epoch, leader_epoch };
                     self.ask(now.monotonic, questions, Errand::Validate(lease), question);
                 }
                 _ => {}
@@ -74,7 +75,7 @@ impl Consumer {
         }
     }
 
-    pub(super) fn on_committed(&mut self, offsets: &[PartitionOffset]) {
+    pub(super) fn on_committed(&mut self, now: Instant, offsets: &[PartitionOffset]) {
         let reset = self.options.config.offset_reset;
         // What it has since then was not asked about.
         let looked_up = std::mem::take(&mut self.looked_up);
@@ -87,7 +88,7 @@ impl Consumer {
                 None => Place::Reset(reset),
             };
             // Who committed it may have read it of another leader.
-            partition.leader_epoch = -1;
+            (partition.leader_epoch, partition.may_be_ahead_until) = (-1, now + self.options.api_timeout);
         }
     }
 
@@ -104,17 +105,18 @@ impl Consumer {
     /// Has those asked about whose leader is another than the one that their last record came from.
     pub(super) fn doubt(&mut self) {
         for (of, partition) in self.partitions.iter_mut() {
-            let Some((_, epoch)) = self.topics.leader(of).filter(|(_, epoch)| *epoch > partition.leader_epoch) else {
+            let Some((_, epoch)) = self.topics.leader(of).filter(|(_, epoch)| *epoch != partition.leader_epoch) else {
                 continue;
             };
             // The new leader may have other records in their place, which would be passed over.
-            partition.buffer = None;
+            (partition.leader_epoch, partition.buffer) = (epoch, None);
             match partition.place {
                 Place::At(position) if position.epoch.is_some_and(|read| read < epoch) => {
                     partition.place = Place::Unsure(position);
                 }
-                Place::Unsure(_) => {}
-                _ => partition.leader_epoch = epoch,
+                // What is being asked was asked of the leader before.
+                Place::Unsure(_) => partition.lease = self.last_lease.next(),
+                _ => {}
             }
         }
     }
@@ -134,12 +136,7 @@ impl Consumer {
                 partition.place = Place::Reset(OffsetReset::None);
                 let (offset, diverges_at) = (position.offset, end.map(|(_, end)| end));
                 partition.problem = Some(ConsumerError::Truncated { of, offset, diverges_at }.into());
-                return;
             }
-        }
-        let epoch = self.topics.leader(&of).map_or(-1, |(_, epoch)| epoch);
-        if let Some((_, partition)) = self.leased(lease) {
-            partition.leader_epoch = epoch;
         }
     }
 

@@ -60,7 +60,7 @@ impl Consumer {
         }
         self.membership.beat_at = now;
         for (of, topic_id) in &new {
-            let lease = self.next_lease();
+            let lease = self.last_lease.next();
             self.partitions.insert(of.clone(), Partition::new(lease, *topic_id, Place::Committed));
         }
         Some(Polled::Assigned(new.into_iter().map(|(of, _)| of).collect()))

@@ -26,7 +26,7 @@ impl Consumer {
             SeekTo::End => Place::Reset(OffsetReset::Latest),
         };
         // What is being asked of it was asked of another place.
-        let lease = self.next_lease();
+        let lease = self.last_lease.next();
         let partition = self.assigned(of)?;
         partition.lease = lease;
         partition.move_to(place);

@@ -140,7 +140,7 @@ impl Consumer {
         };
         let partitions = SortedSet::from_iter(partitions).into_iter().map(|of| {
             let partition = before.remove(&of);
-            let lease = self.next_lease();
+            let lease = self.last_lease.next();
             (of, partition.unwrap_or_else(|| Partition::new(lease, TopicId::ZERO, place)))
         });
         let partitions = partitions.collect();

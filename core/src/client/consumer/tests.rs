@@ -5,6 +5,7 @@ mod classic;
 mod commits;
 mod fetches;
 mod group;
+mod leaders;
 mod machine;
 mod positions;
 mod stage;

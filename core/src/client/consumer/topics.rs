@@ -16,8 +16,7 @@ pub(super) struct Topics {
 #[derive(Clone, Debug)]
 struct Known {
     id: TopicId,
-    partitions: u32,
-    leaders: SortedMap<PartitionIndex, (BrokerId, LeaderEpoch)>,
+    leaders: SortedMap<PartitionIndex, (Option<BrokerId>, LeaderEpoch)>,
 }
 
 impl Topics {
@@ -39,11 +38,14 @@ impl Topics {
                 self.topics.remove(topic.name.as_str());
                 continue;
             }
-            let leaders = topic
-                .partitions
-                .iter()
-                .filter_map(|partition| Some((partition.partition, (partition.leader?, partition.leader_epoch))));
-            let known = Known { id: topic.id, partitions: topic.partitions.len() as u32, leaders: leaders.collect() };
+            let before = self.topics.get(topic.name.as_str()).filter(|before| before.id == topic.id);
+            let leaders = topic.partitions.iter().map(|told| {
+                // A broker that is cut off names an earlier leader, whose log may end before what was read (KIP-320).
+                let known = before.and_then(|before| before.leaders.get(&told.partition));
+                let later = known.filter(|(_, epoch)| (0..*epoch).contains(&told.leader_epoch));
+                (told.partition, later.copied().unwrap_or((told.leader, told.leader_epoch)))
+            });
+            let known = Known { id: topic.id, leaders: leaders.collect() };
             self.topics.insert(topic.name.into(), known);
         }
     }
@@ -59,10 +61,11 @@ impl Topics {
 
     /// 0: there is no such topic, as far as anybody has said.
     pub fn partitions(&self, name: &str) -> u32 {
-        self.topics.get(name).map_or(0, |topic| topic.partitions)
+        self.topics.get(name).map_or(0, |topic| topic.leaders.len() as u32)
     }
 
     pub fn leader(&self, of: &NamedPartition) -> Option<(BrokerId, LeaderEpoch)> {
-        self.topics.get(&of.topic)?.leaders.get(&of.partition).copied()
+        let (leader, epoch) = *self.topics.get(&of.topic)?.leaders.get(&of.partition)?;
+        Some((leader?, epoch))
     }
 }

@@ -37,7 +37,7 @@ impl Producer {
                 let tickets = self.accumulator.remove(of, true).map(|batch| batch.tickets).unwrap_or_default();
                 self.past.push(ended(of, tickets.len(), Ok(base_offset)));
                 for (offset, ticket) in (0..).zip(tickets) {
-                    let offset = base_offset.map(|base| base + offset);
+                    let offset = base_offset.map(|base| base.saturating_add(offset));
                     let kept = RecordMetadata { partition: sent.partition, offset, append_time };
                     ticket.into_iter().for_each(|ticket| self.unanswered.on_outcome(turn, ticket, Ok(kept)));
                 }

@@ -163,3 +163,15 @@ fn without_topic_ids_names_are_sent() {
     assert_eq!(stage.script.heard_of(Api::Produce)[0].version, 12);
     assert_eq!(stage.script.heard_of(Api::Fetch)[0].version, 12);
 }
+
+#[test]
+fn a_leader_is_asked_where_an_epoch_ends_as_the_latest_that_is_known() {
+    for (leader_epoch, expected) in [(-1, 3), (4, 4)] {
+        let mut stage = Stage::new(Script::default());
+        stage.script.next(Api::OffsetForLeaderEpoch, Reaction::Silence);
+        stage.ask(Question::OffsetForLeaderEpoch { topic: "t".to_owned(), partition: 0, epoch: 2, leader_epoch });
+        let asked: kafka_wire::OffsetForLeaderEpochRequest =
+            stage.script.heard_of(Api::OffsetForLeaderEpoch)[0].decode();
+        assert_eq!(asked.topics[0].partitions[0].current_leader_epoch, expected);
+    }
+}

@@ -145,7 +145,7 @@ fn who_waits_for_many_bytes_hears_of_an_error_at_once() {
 fn a_load_that_never_ends_is_an_error_of_its_partition_alone() {
     let mut broker = TestBroker::cold();
     let topic = broker.with_topic("one", 2, &[]);
-    (0..2).for_each(|partition| _ = broker.append(topic, partition, &[1]));
+    (0..2).for_each(|partition| broker.append(topic, partition, &[1]));
     assert!(wait_for(&mut broker, 1, &[(0, 1 << 10); 2]).is_parked());
     assert!(broker.load().is_empty());
     let answer = broker.turn_with_waits(|topics, waits, turn| {

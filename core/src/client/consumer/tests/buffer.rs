@@ -50,3 +50,14 @@ fn of_an_aborted_transaction_nothing_is_given_to_who_reads_what_is_committed() {
         assert_eq!(position, Position { offset: 6, epoch: Some(5) });
     }
 }
+
+#[test]
+fn no_offset_that_a_broker_says_is_too_large() {
+    for marker in [None, Some(0)] {
+        let batches = vec![batch(Offset::MAX, 1, "last", marker)];
+        let (mut buffer, mut position) =
+            (Buffer::new(1, batches, IsolationLevel::ReadCommitted, Vec::new()), Position::at(0));
+        while buffer.next(&mut position).unwrap().is_some() {}
+        assert_eq!(position.offset, Offset::MAX);
+    }
+}

@@ -3,14 +3,14 @@
 use std::time::Duration;
 
 use super::{super::*, stage::*};
-use crate::record::Batch;
+use crate::{record::Batch, wire::Api};
 
-const OTHER: BrokerId = BrokerId(2);
+pub const OTHER: BrokerId = BrokerId(2);
 /// Longer than anything rests that has failed.
-const REST: Duration = Duration::from_secs(2);
+pub const REST: Duration = Duration::from_secs(2);
 
 /// It gets a record at a time of both partitions, which two brokers lead. Nothing is asked yet.
-fn of_two_brokers() -> Stage {
+pub fn of_two_brokers() -> Stage {
     let mut stage = Stage::new(&[("auto.offset.reset", "earliest"), ("max.poll.records", "1")]);
     stage.leaders.insert(1, OTHER);
     stage.consumer.assign(stage.now.monotonic, vec![of(0), of(1)]);
@@ -90,36 +90,10 @@ fn what_is_refused_again_and_again_between_two_polls_is_told_once() {
     assert_eq!(stage.values(), [""; 0]);
 }
 
-/// Partition 0 has a leader that had but the first record, and the consumer hears of it by way of partition 1.
-fn elect_uncleanly(stage: &mut Stage) {
-    stage.logs.get_mut(&0).unwrap().truncate(1);
-    (stage.leader_epoch, stage.epoch_end) = (4, Some((3, 1)));
-    stage.append(0, &["B", "C"]);
-    stage.refusals.push((Errand::Fetch(OTHER), ErrorCode::FencedLeaderEpoch));
-    stage.run();
-}
-
 #[test]
-fn what_waits_of_an_earlier_leader_does_not_hide_what_the_new_one_has() {
-    let mut stage = of_two_brokers();
-    ["a", "b"].into_iter().for_each(|value| stage.append(0, &[value]));
+fn an_answer_that_cannot_be_read_is_told_of() {
+    let (mut stage, why) = (of_two_brokers(), ClientError::BadAnswer(Api::Fetch));
     stage.run();
-    assert_eq!(stage.values(), ["a"]);
-    elect_uncleanly(&mut stage);
-    assert_eq!([(); 3].map(|()| stage.values()).concat(), ["B", "C"]);
-}
-
-#[test]
-fn nor_does_what_comes_late_of_an_earlier_leader() {
-    let mut stage = of_two_brokers();
-    stage.append(0, &["a"]);
-    stage.run();
-    assert_eq!(stage.values(), ["a"]);
-    stage.append(0, &["b"]);
-    stage.consumer.poll(stage.now.monotonic).unwrap();
-    let [(errand, fetch)] = stage.consumer.next(stage.now).try_into().unwrap();
-    let late = stage.reply(fetch).unwrap();
-    elect_uncleanly(&mut stage);
-    stage.consumer.on_reply(stage.now.monotonic, errand, Ok(late));
-    assert_eq!([(); 3].map(|()| stage.values()).concat(), ["B", "C"]);
+    stage.consumer.on_reply(stage.now.monotonic, Errand::Fetch(BROKER), Err(why.clone()));
+    assert_eq!(stage.poll(), Err(why));
 }

@@ -48,6 +48,7 @@ struct Remembered {
 pub struct Stage {
     pub consumer: Consumer,
     pub now: Now,
+    pub topic: TopicId,
     pub leader_epoch: LeaderEpoch,
     /// Of partitions that another broker leads.
     pub leaders: SortedMap<PartitionIndex, BrokerId>,
@@ -79,6 +80,7 @@ impl Stage {
         Self {
             consumer: Consumer::new(options(configs)),
             now: Now { monotonic: Instant::from_millis(1_000), wall: Timestamp(1_700_000_000_000) },
+            topic: TOPIC,
             leader_epoch: 3,
             leaders: SortedMap::new(),
             errors: SortedMap::new(),
@@ -192,7 +194,7 @@ impl Stage {
             Question::Metadata { .. } => Reply::Metadata(self.metadata()),
             Question::ConsumerGroupHeartbeat { beat, .. } => {
                 let partitions =
-                    self.assigned.iter().map(|partition| TopicPartition { topic: TOPIC, partition: *partition });
+                    self.assigned.iter().map(|partition| TopicPartition { topic: self.topic, partition: *partition });
                 let target: SortedSet<TopicPartition> = partitions.collect();
                 let has_it = beat.member.epoch > 0 && beat.owned.iter().copied().collect::<SortedSet<_>>() == target;
                 let epoch = if beat.member.epoch < 0 { beat.member.epoch } else { self.member_epoch };
@@ -249,7 +251,7 @@ impl Stage {
             in_sync: vec![BROKER],
         };
         let partitions = self.logs.keys().map(partition).collect();
-        let topic = TopicMetadata { name: "t".to_owned(), id: TOPIC, error: None, is_internal: false, partitions };
+        let topic = TopicMetadata { name: "t".to_owned(), id: self.topic, error: None, is_internal: false, partitions };
         ClusterMetadata { topics: vec![topic], ..ClusterMetadata::default() }
     }
 
@@ -288,7 +290,7 @@ impl Stage {
             let beyond = (asked.offset > end).then_some(ErrorCode::OffsetOutOfRange);
             let told = SessionRecords {
                 topic: String::new(),
-                topic_id: TOPIC,
+                topic_id: self.topic,
                 partition: *index,
                 error: self.errors.get(&(*index, asked.offset)).copied().or(beyond).map(Into::into),
                 high_watermark: end,

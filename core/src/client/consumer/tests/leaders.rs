@@ -1,0 +1,93 @@
+//! Leaders that are none any more, and what is heard of them all the same (KIP-320).
+
+use super::{super::*, fetches::*, stage::*};
+
+/// Partition 0 has a leader that had but the first record, and the consumer hears of it by way of partition 1.
+fn elect_uncleanly(stage: &mut Stage) {
+    stage.logs.get_mut(&0).unwrap().truncate(1);
+    (stage.leader_epoch, stage.epoch_end) = (stage.leader_epoch + 1, Some((3, 1)));
+    stage.append(0, &["B", "C"]);
+    stage.refusals.push((Errand::Fetch(OTHER), ErrorCode::FencedLeaderEpoch));
+    stage.run();
+}
+
+#[test]
+fn what_waits_of_an_earlier_leader_does_not_hide_what_the_new_one_has() {
+    let mut stage = of_two_brokers();
+    ["a", "b"].into_iter().for_each(|value| stage.append(0, &[value]));
+    stage.run();
+    assert_eq!(stage.values(), ["a"]);
+    elect_uncleanly(&mut stage);
+    assert_eq!([(); 3].map(|()| stage.values()).concat(), ["B", "C"]);
+}
+
+#[test]
+fn nor_does_what_comes_late_of_an_earlier_leader() {
+    let mut stage = of_two_brokers();
+    stage.append(0, &["a"]);
+    stage.run();
+    assert_eq!(stage.values(), ["a"]);
+    stage.append(0, &["b"]);
+    stage.consumer.poll(stage.now.monotonic).unwrap();
+    let [(errand, fetch)] = stage.consumer.next(stage.now).try_into().unwrap();
+    let late = stage.reply(fetch).unwrap();
+    elect_uncleanly(&mut stage);
+    stage.consumer.on_reply(stage.now.monotonic, errand, Ok(late));
+    assert_eq!([(); 3].map(|()| stage.values()).concat(), ["B", "C"]);
+}
+
+/// The leader epochs with which partition 0 was fetched since this was called last.
+fn epochs(stage: &mut Stage) -> Vec<LeaderEpoch> {
+    let fetched = std::mem::take(&mut stage.asked).into_iter().flat_map(|(_, question)| match question {
+        Question::SessionFetch(fetch) => fetch.partitions,
+        _ => Vec::new(),
+    });
+    fetched.filter(|asked| asked.partition == 0).map(|asked| asked.leader_epoch).collect()
+}
+
+/// That leader's log may end before the position, and the consumer would begin anew.
+#[test]
+fn an_earlier_leader_is_not_gone_back_to_unless_the_topic_is_another() {
+    for (topic, epoch) in [(TOPIC, 3), (TopicId([2; 16]), 2)] {
+        let mut stage = of_two_brokers();
+        stage.run();
+        assert_eq!(epochs(&mut stage), [3]);
+        (stage.topic, stage.leader_epoch) = (topic, 2);
+        stage.refusals.push((Errand::Fetch(BROKER), ErrorCode::NotLeaderOrFollower));
+        stage.run();
+        stage.wait(REST);
+        assert_eq!(epochs(&mut stage), [epoch]);
+    }
+}
+
+#[test]
+fn what_the_group_has_read_of_a_later_leader_is_not_given_up_at_an_earlier_ones_word() {
+    for (is_elected, expected) in [(true, "c"), (false, "a")] {
+        let mut stage = Stage::new(&[("group.id", "g"), ("auto.offset.reset", "earliest")]);
+        stage.append(0, &["a"]);
+        stage.committed.insert(0, PartitionOffset::of(&of(0), Position { offset: 2, epoch: Some(4) }));
+        stage.consumer.assign(stage.now.monotonic, vec![of(0)]);
+        (0..5).for_each(|_| stage.wait(REST));
+        assert_eq!(stage.values(), [""; 0]);
+        if is_elected {
+            stage.leader_epoch = 4;
+            stage.append(0, &["b", "c"]);
+        }
+        (0..30).for_each(|_| stage.wait(REST));
+        assert_eq!(stage.values(), [expected]);
+    }
+}
+
+#[test]
+fn what_one_leader_has_confirmed_says_nothing_of_the_next() {
+    let mut stage = of_two_brokers();
+    ["a", "b"].into_iter().for_each(|value| stage.append(0, &[value]));
+    stage.run();
+    assert_eq!([stage.values(), stage.values()].concat(), ["a", "b"]);
+    stage.leader_epoch = 4;
+    stage.answer(Errand::Topics, Question::Metadata { topics: None, create: false });
+    let [(errand, _)] = stage.consumer.next(stage.now).try_into().unwrap();
+    elect_uncleanly(&mut stage);
+    stage.consumer.on_reply(stage.now.monotonic, errand, Ok(Reply::OffsetForLeaderEpoch(Some((3, 2)))));
+    assert_eq!([(); 3].map(|()| stage.values()).concat(), ["B", "C"]);
+}
