@@ -11,7 +11,8 @@
 //!
 //! Differs from the Java consumer
 //! - A listener is no callback: a poll tells what is to be given up, and what is new, in place of records.
-//! - Topics are not created by being read.
+//! - Topics are not created by being read. A name that none can have is refused by `subscribe`, not by a poll.
+//! - It leaves it to a broker's session that partitions take turns at `fetch.max.bytes`; without one they are served in their order.
 
 pub mod assignor;
 mod buffer;

@@ -41,16 +41,10 @@ pub(in crate::broker) fn read_kraft_version(request: &UpdateFeaturesRequest) -> 
 }
 
 pub(in crate::broker) fn of_kraft_version(version: i16, error: Option<ErrorCode>) -> UpdateFeaturesResponse {
-    let mut response = UpdateFeaturesResponse::default();
-    if let Some(error) = error {
-        response.error_code = error.code();
-        let why = "The log can name its voters once the leader has heard of all of them, and names them for ever.";
-        response.error_message = (error == ErrorCode::InvalidUpdateVersion).then(|| StrBytes::from(why));
-    } else if version < 2 {
-        let mut result = UpdatableFeatureResult::default();
-        result.feature = StrBytes::from(KRAFT_VERSION);
-        response.results = vec![result];
-    }
+    let Some(error) = error else { return done(version, &[KRAFT_VERSION.into()]) };
+    let mut response = refusal(error);
+    let why = "The log can name its voters once the leader has heard of all of them, and names them for ever.";
+    response.error_message = (error == ErrorCode::InvalidUpdateVersion).then(|| StrBytes::from(why));
     response
 }
 
@@ -74,26 +68,32 @@ pub(in crate::broker) fn decide(
     let updates: Vec<FeatureUpdate> = updates.collect();
     let decision = controller.update_features(&updates, request.validate_only);
     decision.map(|told| {
-        let mut response = UpdateFeaturesResponse::default();
-        match told {
-            Ok(()) if ask.version < 2 => {
-                let done = request.feature_updates.iter().map(|asked| {
-                    let mut result = UpdatableFeatureResult::default();
-                    result.feature = asked.feature.clone();
-                    result
-                });
-                response.results = done.collect();
+        let response = match told {
+            Ok(()) => {
+                done(ask.version, &Vec::from_iter(request.feature_updates.iter().map(|asked| asked.feature.clone())))
             }
-            Ok(()) => {}
             Err(refused) => {
+                let mut response = UpdateFeaturesResponse::default();
                 response.error_code = ask.refuse(turn, refused.error);
                 let why = refused.message.unwrap_or_default();
                 let why = format!("The update failed for all features since the following feature had an error: {why}");
                 response.error_message = Some(StrBytes::from(why));
+                response
             }
-        }
+        };
         ask.due(&response, &refusal(ErrorCode::NotController))
     })
+}
+
+fn done(version: i16, features: &[StrBytes]) -> UpdateFeaturesResponse {
+    let mut response = UpdateFeaturesResponse::default();
+    response.error_message = None;
+    for feature in features.iter().filter(|_| version < 2) {
+        let mut result = UpdatableFeatureResult::default();
+        (result.feature, result.error_message) = (feature.clone(), Some("NONE".into()));
+        response.results.push(result);
+    }
+    response
 }
 
 pub(in crate::broker) fn refusal(error: ErrorCode) -> UpdateFeaturesResponse {

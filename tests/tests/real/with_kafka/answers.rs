@@ -7,6 +7,7 @@ mod both;
 mod codecs;
 mod configs;
 mod drawn;
+mod features;
 mod fetch;
 mod frames;
 mod groups;

@@ -16,7 +16,7 @@ use self::history::History;
 use crate::tools::{java, run};
 
 /// Beyond the first ones: those that failed.
-const RARE: [u64; 2] = [151, 169];
+const RARE: [u64; 3] = [151, 169, 361];
 const DRAWS: usize = 80;
 const NEVER: &str = "9223372036854775807";
 

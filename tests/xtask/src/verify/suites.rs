@@ -170,8 +170,11 @@ fn with_kcat(_: &Toolbox, _: Effort) -> Result<Vec<Command>, String> {
     Ok(vec![real("with_kcat::")])
 }
 
-fn with_kafka(_: &Toolbox, _: Effort) -> Result<Vec<Command>, String> {
-    Ok(vec![all_at_once(real("with_kafka::"))])
+/// With `--full` a cluster too is asked all that a broker on its own is asked, but for what is drawn.
+fn with_kafka(_: &Toolbox, effort: Effort) -> Result<Vec<Command>, String> {
+    let mut clustered = all_at_once(real("with_kafka::answers::"));
+    clustered.env("OTTLA_CLUSTERED", "1").args(["--skip", "drawn", "--skip", "codecs"]);
+    Ok([all_at_once(real("with_kafka::"))].into_iter().chain((effort == Effort::Full).then_some(clustered)).collect())
 }
 
 /// For long: it says after each class how that went.

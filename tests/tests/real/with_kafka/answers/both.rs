@@ -22,6 +22,8 @@ use crate::with_kafka::apache::apache;
 pub struct Both {
     pub kafka: Side,
     pub ours: Side,
+    /// Of ours.
+    address: SocketAddr,
     differences: String,
     asked: u32,
 }
@@ -49,7 +51,12 @@ fn owned((name, value): (&str, &str)) -> (String, String) {
 }
 
 /// One broker of ours for all of them, as there is one Kafka.
-static OURS: LazyLock<SocketAddr> = LazyLock::new(|| start(Options::default()));
+static OURS: LazyLock<SocketAddr> = LazyLock::new(|| if is_clustered() { *CLUSTER } else { start(Options::default()) });
+
+/// `OTTLA_CLUSTERED=1`: every story is of a cluster. That is a run of its own, since Kafka has the topics of a story once.
+fn is_clustered() -> bool {
+    std::env::var_os("OTTLA_CLUSTERED").is_some()
+}
 
 /// The same, in a cluster that has no others.
 static CLUSTER: LazyLock<SocketAddr> = LazyLock::new(|| {
@@ -83,9 +90,14 @@ impl Both {
         Self {
             kafka: Side::connect("Apache Kafka", apache(), marker.clone()),
             ours: Side::connect("ours", ours, marker),
+            address: ours,
             differences: String::new(),
             asked: 0,
         }
+    }
+
+    pub fn is_of_cluster(&self) -> bool {
+        self.address == *CLUSTER
     }
 
     pub fn create(&mut self, name: &str, partitions: i32, configs: &[(&str, &str)]) {

@@ -300,6 +300,11 @@ fn a_group_goes_by_configs_of_its_own() {
     compare_clusters(story("with-configs-in-a-cluster"));
 }
 
+/// Differs: in a cluster any broker takes what is meant for another.
+fn is_forwarded_unchecked(both: &Both, kind: i8, name: &str) -> bool {
+    (kind, name) == (BROKER, "2") && both.is_of_cluster()
+}
+
 #[test]
 fn resources_that_cannot_be_altered() {
     compare(|both| {
@@ -315,7 +320,9 @@ fn resources_that_cannot_be_altered() {
                 (0, "unaltered"),
                 (99, "unaltered"),
             ] {
-                alter(both, version, &altering(kind, name, edits), &format!("type {kind}, {name:?}"));
+                if !is_forwarded_unchecked(both, kind, name) {
+                    alter(both, version, &altering(kind, name, edits), &format!("type {kind}, {name:?}"));
+                }
             }
             let mut twice = altering(TOPIC, "unaltered", edits);
             twice.resources.extend(twice.resources.clone());
@@ -330,44 +337,50 @@ fn resources_that_cannot_be_altered() {
 
 #[test]
 fn older_clients_name_all_configs_at_once() {
-    compare(|both| {
-        for version in Api::AlterConfigs.served() {
-            let name = format!("altered-whole-{version}");
-            both.create(&name, 1, &[("segment.bytes", "2000000")]);
-            let cases: &[(&str, i8, &str, &[(&str, Option<&str>)])] = &[
-                ("one", TOPIC, &name, &[("retention.ms", Some("7"))]),
-                ("others", TOPIC, &name, &[("retention.bytes", Some("7")), ("compression.type", Some("zstd"))]),
-                ("no value", TOPIC, &name, &[("retention.ms", None)]),
-                ("a bad value", TOPIC, &name, &[("retention.ms", Some("many"))]),
-                ("unknown", TOPIC, &name, &[("no.such.config", Some("1"))]),
-                ("one twice", TOPIC, &name, &[("retention.ms", Some("7")), ("retention.ms", Some("8"))]),
-                ("none", TOPIC, &name, &[]),
-                ("a missing topic", TOPIC, "altered-whole-missing", &[("retention.ms", Some("7"))]),
-                ("another broker", BROKER, "2", &[("num.io.threads", Some("9"))]),
-                ("no such type", 99, &name, &[]),
-            ];
-            for (what, kind, name, configs) in cases {
-                let resource = with(|resource: &mut alter_configs_request::AlterConfigsResource| {
-                    (resource.resource_type, resource.resource_name) = (*kind, StrBytes::from(*name));
-                    let configs = configs.iter().map(|(name, value)| {
-                        with(|config: &mut alter_configs_request::AlterableConfig| {
-                            (config.name, config.value) = (StrBytes::from(*name), value.map(StrBytes::from));
-                        })
-                    });
-                    resource.configs = configs.collect();
+    compare(|both| alter_whole(both, "altered-whole"));
+    compare_clusters(|both| alter_whole(both, "altered-whole-in-a-cluster"));
+}
+
+fn alter_whole(both: &mut Both, prefix: &str) {
+    for version in Api::AlterConfigs.served() {
+        let name = format!("{prefix}-{version}");
+        both.create(&name, 1, &[("segment.bytes", "2000000")]);
+        let cases: &[(&str, i8, &str, &[(&str, Option<&str>)])] = &[
+            ("one", TOPIC, &name, &[("retention.ms", Some("7"))]),
+            ("others", TOPIC, &name, &[("retention.bytes", Some("7")), ("compression.type", Some("zstd"))]),
+            ("no value", TOPIC, &name, &[("retention.ms", None)]),
+            ("a bad value", TOPIC, &name, &[("retention.ms", Some("many"))]),
+            ("unknown", TOPIC, &name, &[("no.such.config", Some("1"))]),
+            ("one twice", TOPIC, &name, &[("retention.ms", Some("7")), ("retention.ms", Some("8"))]),
+            ("none", TOPIC, &name, &[]),
+            ("a missing topic", TOPIC, "altered-whole-missing", &[("retention.ms", Some("7"))]),
+            ("another broker", BROKER, "2", &[("num.io.threads", Some("9"))]),
+            ("no such type", 99, &name, &[]),
+        ];
+        for (what, kind, name, configs) in cases {
+            if is_forwarded_unchecked(both, *kind, name) {
+                continue;
+            }
+            let resource = with(|resource: &mut alter_configs_request::AlterConfigsResource| {
+                (resource.resource_type, resource.resource_name) = (*kind, StrBytes::from(*name));
+                let configs = configs.iter().map(|(name, value)| {
+                    with(|config: &mut alter_configs_request::AlterableConfig| {
+                        (config.name, config.value) = (StrBytes::from(*name), value.map(StrBytes::from));
+                    })
                 });
-                for validate_only in [true, false] {
-                    let request = with(|request: &mut AlterConfigsRequest| {
-                        (request.resources, request.validate_only) = (vec![resource.clone()], validate_only);
-                    });
-                    both.ask(&format!("{what}, {validate_only}"), version, |_| request.clone());
-                    both.catch_up();
-                    let now = format!("configs after {what}, {validate_only}");
-                    both.ask_settled(&now, 4, |_| describing(TOPIC, name, None), settle_described);
-                }
+                resource.configs = configs.collect();
+            });
+            for validate_only in [true, false] {
+                let request = with(|request: &mut AlterConfigsRequest| {
+                    (request.resources, request.validate_only) = (vec![resource.clone()], validate_only);
+                });
+                both.ask(&format!("{what}, {validate_only}"), version, |_| request.clone());
+                both.catch_up();
+                let now = format!("configs after {what}, {validate_only}");
+                both.ask_settled(&now, 4, |_| describing(TOPIC, name, None), settle_described);
             }
         }
-    });
+    }
 }
 
 /// Restores what it changes: the broker is everyone's.

@@ -21,6 +21,7 @@ import org.apache.kafka.storage.log.metrics.BrokerTopicStats;
 public class Keep implements Time {
     static { System.setProperty("org.slf4j.simpleLogger.defaultLogLevel", "off"); }
 
+    private static final long LARGEST = -3;
     private static final HexFormat HEX = HexFormat.of();
 
     /** Never started: nothing happens in the background. */
@@ -93,7 +94,8 @@ public class Keep implements Time {
 
     private String find(long time) throws Exception {
         var found = log.fetchOffsetByTimestamp(time, Optional.empty()).timestampAndOffsetOpt();
-        // Differs (ListOffsets): Kafka looks into one segment, whose records of that time may be gone.
+        // Differs (ListOffsets): Kafka looks into one segment, whose records of that time may be gone. The largest time too may be of an emptied batch.
+        if (time == LARGEST) for (var segment : log.logSegments()) time = Math.max(time, segment.maxTimestampSoFar());
         for (var segment : log.logSegments()) {
             if (found.isEmpty() && time >= 0) found = segment.findOffsetByTimestamp(time, log.logStartOffset(), Integer.MAX_VALUE);
         }

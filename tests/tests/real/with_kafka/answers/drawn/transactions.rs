@@ -5,6 +5,7 @@ use kafka_wire::{
     describe_producers_request::TopicRequest,
     fetch_request::{FetchPartition, FetchTopic},
 };
+use ottla_core::error::ErrorCode;
 
 use super::{DRAWS, Talk, compare_talks, seeds};
 use crate::with_kafka::answers::{
@@ -87,7 +88,8 @@ impl Producer {
         let topic = &mut request.topic_data[0];
         (topic.name, topic.partition_data[0].index) = (text(talk.topic), talk.seed);
         let version = if self.is_bumped { 12 } else { talk.rng.one_of(&[9, 11]) };
-        let told = talk.ask(version, &request).responses.remove(0).partition_responses.remove(0);
+        let ask = || talk.ask(version, &request).responses.remove(0).partition_responses.remove(0);
+        let told = verified(ask, |told| told.error_code);
         self.has_written |= told.error_code == 0;
         talk.hear(format!("Produce {version} in {epoch} at {sequence}"), (told.error_code, told.base_offset));
     }
@@ -97,8 +99,8 @@ impl Producer {
         (request.group_id, request.topics[0].name) = (text(&talk.name), text(talk.topic));
         request.topics[0].partitions[0].committed_offset = talk.next_offset();
         let version = if self.is_bumped { 5 } else { talk.rng.one_of(&[3, 4]) };
-        let told = talk.ask(version, &request);
-        talk.hear(format!("TxnOffsetCommit {version} in {epoch}"), told.topics[0].partitions[0].error_code);
+        let error = verified(|| talk.ask(version, &request).topics[0].partitions[0].error_code, |error| *error);
+        talk.hear(format!("TxnOffsetCommit {version} in {epoch}"), error);
     }
 
     fn end(&self, talk: &mut Talk<'_>, epoch: i16) {
@@ -132,6 +134,20 @@ impl Producer {
             known.filter(|one| one.producer_epoch == i32::from(self.epoch)).map_or(0, |one| one.last_sequence + 1);
         let require_stable = talk.rng.one_in(2);
         talk.see_offsets(require_stable);
+    }
+}
+
+/// Kafka verifies requests that come together as one, and words the refusals of all for the version of the first, which may be another
+/// test's (`AddPartitionsToTxnManager`). Such a refusal changes nothing, so it is asked for until it is the same twice.
+fn verified<T>(mut ask: impl FnMut() -> T, error_of: impl Fn(&T) -> i16) -> T {
+    let unverified = [ErrorCode::InvalidTxnState, ErrorCode::TransactionAbortable].map(ErrorCode::code);
+    let mut before = None;
+    loop {
+        let told = ask();
+        let error = error_of(&told);
+        if !unverified.contains(&error) || before.replace(error) == Some(error) {
+            return told;
+        }
     }
 }
 
