@@ -275,6 +275,11 @@ impl Invariants {
                 let found = server.node.as_ref().and_then(|node| node.topics()?.catalog.topic(topic));
                 self.topics.extend(found.map(|found| (topic, found.name.clone())));
             }
+            Event::ConfigChanged { topic } => {
+                if let Some(found) = server.node.as_ref().and_then(|node| node.topics()?.catalog.topic(topic)) {
+                    self.replication.losses.on_min_in_sync(topic, found.config.min_in_sync_replicas as usize);
+                }
+            }
             Event::TopicDeleted { topic } => _ = self.topics.remove(&topic),
             Event::CompactionBegun { topic, partition, .. } => {
                 self.on_compaction_begun(now, server, TopicPartition { topic, partition });

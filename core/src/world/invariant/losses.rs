@@ -8,7 +8,7 @@
 //! Of what is kept, a loss is a violation. Of what is only exposed, what clients saw is still checked.
 
 use crate::{
-    ids::TopicPartition,
+    ids::{TopicId, TopicPartition},
     sorted::{SortedMap, SortedSet},
 };
 
@@ -39,6 +39,12 @@ impl Losses {
             self.copies_min.insert(id, copies);
             self.count_suspects(id);
         }
+    }
+
+    /// Where it is lowered the controller keeps no more replicas in mind than that, on however many a record was committed before.
+    pub fn on_min_in_sync(&mut self, topic: TopicId, copies: usize) {
+        let ids = Vec::from_iter(self.copies_min.keys().copied().filter(|id| id.topic == topic));
+        ids.into_iter().for_each(|id| self.on_committed(id, copies));
     }
 
     pub fn suspect(&mut self, id: TopicPartition, server: u32, evidence: Evidence) {
@@ -103,7 +109,6 @@ impl Losses {
 #[cfg(test)]
 mod tests {
     use super::{Evidence::InItsLog, *};
-    use crate::ids::TopicId;
 
     /// Of two partitions that are committed on two replicas.
     fn two() -> (Losses, [TopicPartition; 2]) {
@@ -128,6 +133,17 @@ mod tests {
         assert!(losses.has_lost(|lost| lost == id) && !losses.has_lost(|lost| lost == other));
         losses.on_committed(other, 1);
         assert!(losses.excuse(other));
+    }
+
+    #[test]
+    fn only_a_lower_least_size_of_its_own_topic_exposes_a_partition() {
+        let (mut losses, [id, _]) = two();
+        losses.suspect(id, 0, InItsLog);
+        losses.on_min_in_sync(id.topic, 3);
+        losses.on_min_in_sync(TopicId([2; 16]), 1);
+        assert!(!losses.is_exposed(id));
+        losses.on_min_in_sync(id.topic, 1);
+        assert!(losses.is_exposed(id));
     }
 
     #[test]
