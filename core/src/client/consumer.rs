@@ -12,6 +12,7 @@
 //! Differs from the Java consumer
 //! - A listener is no callback: a poll tells what is to be given up, and what is new, in place of records.
 //! - Topics are not created by being read. A name that none can have is refused by `subscribe`, not by a poll.
+//! - It goes back to an earlier leader epoch once the cluster has long named no other.
 //! - It leaves it to a broker's session that partitions take turns at `fetch.max.bytes`; without one they are served in their order.
 
 pub mod assignor;

@@ -5,6 +5,10 @@ use std::{sync::Arc, time::Duration};
 use super::partition::NamedPartition;
 use crate::{client::reply::ClusterMetadata, ids::*, sorted::SortedMap, time::Instant};
 
+/// Answers in a row that name an earlier leader, after which they are believed: about half a minute of fetches in vain. A cluster that has
+/// lost the end of its metadata does go back, as under `relaxed` commits with the power.
+const CONTRADICTIONS_MAX: u32 = 30;
+
 #[derive(Clone, Debug, Default)]
 pub(super) struct Topics {
     topics: SortedMap<Arc<str>, Known>,
@@ -17,6 +21,7 @@ pub(super) struct Topics {
 struct Known {
     id: TopicId,
     leaders: SortedMap<PartitionIndex, (Option<BrokerId>, LeaderEpoch)>,
+    contradictions: u32,
 }
 
 impl Topics {
@@ -38,14 +43,19 @@ impl Topics {
                 self.topics.remove(topic.name.as_str());
                 continue;
             }
-            let before = self.topics.get(topic.name.as_str()).filter(|before| before.id == topic.id);
+            let before = self.topics.get(topic.name.as_str());
+            let before = before.filter(|before| before.id == topic.id && before.contradictions < CONTRADICTIONS_MAX);
+            let mut is_contradicted = false;
             let leaders = topic.partitions.iter().map(|told| {
                 // A broker that is cut off names an earlier leader, whose log may end before what was read (KIP-320).
                 let known = before.and_then(|before| before.leaders.get(&told.partition));
                 let later = known.filter(|(_, epoch)| (0..*epoch).contains(&told.leader_epoch));
+                is_contradicted |= later.is_some();
                 (told.partition, later.copied().unwrap_or((told.leader, told.leader_epoch)))
             });
-            let known = Known { id: topic.id, leaders: leaders.collect() };
+            let leaders = leaders.collect();
+            let contradictions = before.filter(|_| is_contradicted).map_or(0, |before| before.contradictions + 1);
+            let known = Known { id: topic.id, leaders, contradictions };
             self.topics.insert(topic.name.into(), known);
         }
     }

@@ -61,6 +61,16 @@ fn an_earlier_leader_is_not_gone_back_to_unless_the_topic_is_another() {
 }
 
 #[test]
+fn a_cluster_that_has_gone_back_itself_is_followed_in_the_end() {
+    let mut stage = of_two_brokers();
+    stage.run();
+    stage.leader_epoch = 2;
+    stage.refusals = vec![(Errand::Fetch(BROKER), ErrorCode::UnknownLeaderEpoch); 40];
+    (0..40).for_each(|_| stage.wait(REST));
+    assert_eq!(epochs(&mut stage).last(), Some(&2));
+}
+
+#[test]
 fn what_the_group_has_read_of_a_later_leader_is_not_given_up_at_an_earlier_ones_word() {
     for (is_elected, expected) in [(true, "c"), (false, "a")] {
         let mut stage = Stage::new(&[("group.id", "g"), ("auto.offset.reset", "earliest")]);
