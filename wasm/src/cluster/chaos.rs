@@ -76,10 +76,11 @@ impl Cluster {
             return Err(Refusal::invalid("memory is neither slow nor full"));
         }
         seat.troubles.set(troubles);
-        match seat.is_running() {
-            true => seat.ask(Question::Suffer(troubles)).await,
-            false => Ok(JsValue::UNDEFINED),
+        if seat.is_running() {
+            // Refused only by one that ends meanwhile. The next one has them from its seat.
+            let _ = seat.ask(Question::Suffer(troubles)).await;
         }
+        Ok(JsValue::UNDEFINED)
     }
 
     /// Puts it into a `BrokerStanding`.
