@@ -123,7 +123,7 @@ impl Consumer {
         if told.records.is_empty() {
             return true;
         }
-        let batches = fetch::batches(told.records, asked.offset);
+        let batches = fetch::batches(told.records, asked.offset, fetch::Damage::Ends);
         let is_sound = batches.is_ok();
         partition.buffer = Some(match batches {
             Ok(batches) => Buffer::new(self.arrivals, batches, isolation, told.aborted),
