@@ -12,8 +12,38 @@ export interface EngineClient {
   end(): Promise<void>;
 }
 
-/** Asks a last thing of it, and ends it. There is nothing to end of one that was refused, or whose cluster has ended. */
-export async function takeLeave(opening: Promise<EngineClient> | undefined, last: unknown): Promise<void> {
+/** One that is opened when it is first needed, and again when it is needed after its end. */
+export class LazyClient {
+  #client: Promise<EngineClient> | undefined;
+  #left: Promise<unknown> | undefined;
+
+  constructor(private readonly open: () => Promise<EngineClient>) {}
+
+  opened(): Promise<EngineClient> {
+    return (this.#client ??= this.open());
+  }
+
+  /** Every call waits for the opening and nothing else, so that calls reach the engine in the order in which they were made. */
+  async ask(what: unknown, signal?: AbortSignal): Promise<unknown> {
+    return (await this.opened()).ask(what, signal);
+  }
+
+  /** Asks it if it is open, and waits for those that are leaving. */
+  async settle(what: unknown): Promise<void> {
+    await Promise.all([this.#client && this.ask(what), this.#left]);
+  }
+
+  /** Asks a last thing of it, and ends it. Waits for those that are leaving already, but tells only of its own failure. */
+  async leave(last: unknown): Promise<void> {
+    const leaving = takeLeave(this.#client, last);
+    this.#client = undefined;
+    await (this.#left = Promise.allSettled([this.#left, leaving]).then(() => {}));
+    await leaving;
+  }
+}
+
+/** There is nothing to end of one that was refused, or whose cluster has ended. */
+async function takeLeave(opening: Promise<EngineClient> | undefined, last: unknown): Promise<void> {
   const client = await opening?.catch(() => undefined);
   try {
     await client?.ask(last);

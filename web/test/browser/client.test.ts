@@ -222,16 +222,6 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
     expect(found).toEqual(['INVALID_TOPIC_EXCEPTION', 'INVALID_CONFIG']);
   });
 
-  test('a broker that ends while it is told of a trouble is not taken for its cluster', async () => {
-    const found = await tab.look(`${PRELUDE}
-      const cluster = await Cluster.start({ name: 'troubled', brokers: 3, workers: 'each' });
-      const orders = [1, 2, 3].flatMap(id => [cluster.trouble(id, { clockAheadMs: 5 }), cluster.killBroker(id)]);
-      const told = await Promise.allSettled(orders);
-      cluster.kill();
-      return told.flatMap(({ reason }) => reason?.code ?? []);`);
-    expect(found).toEqual([]);
-  });
-
   test('a number that is none is refused, and not taken for another', async () => {
     const found = await tab.look(`${OPEN}
       await producer.send({ topic: 't', messages: [{ value: 'a', partition: 0 }] });

@@ -50,6 +50,16 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
     ]);
   });
 
+  test('a broker that ends while it is told of a trouble is not taken for its cluster', async () => {
+    const found = await tab.look(`${PRELUDE}
+      const cluster = await Cluster.start({ name: 'troubled', brokers: 3, workers: 'each' });
+      const orders = [1, 2, 3].flatMap(id => [cluster.trouble(id, { clockAheadMs: 5 }), cluster.killBroker(id)]);
+      const told = await Promise.allSettled(orders);
+      cluster.kill();
+      return told.flatMap(({ reason }) => reason?.code ?? []);`);
+    expect(found).toEqual([]);
+  });
+
   test.each(seeds(20).map(seed => ({ seed, ...KINDS[seed % KINDS.length]! })))('seed $seed, $kind', async given => {
     const { problems, diary } = await tab.look<Shift>(
       `${PRELUDE}

@@ -1,6 +1,6 @@
 /** Reads topics together with the other members of its group, by KIP-848 unless its 'group.protocol' is 'classic'. */
 
-import { takeLeave, type Clients, type EngineClient } from '../../internal/clients.js';
+import { LazyClient, type Clients, type EngineClient } from '../../internal/clients.js';
 import { checkNames } from '../../internal/given.js';
 import { OttlaError } from '../error.js';
 import type { ClusterOptions, StoredRecord, Topic, TopicPartition } from '../types.js';
@@ -59,7 +59,7 @@ export class Consumer implements AsyncDisposable {
   readonly #clients: Clients;
   readonly #clientId: string;
   readonly #config: Record<string, string>;
-  #client: Promise<EngineClient> | undefined;
+  readonly #client = new LazyClient(() => this.#open());
   #rebalance: Rebalance = {};
   #stopping = new AbortController();
   #isRunning = false;
@@ -163,7 +163,7 @@ export class Consumer implements AsyncDisposable {
   /** Nothing: the consumer or the cluster has ended. */
   async #poll(signal: AbortSignal): Promise<Polled | undefined> {
     try {
-      const polled = (await this.#ask({ poll: { withinMs: POLL_MS } }, signal)) as Polled;
+      const polled = (await this.#client.ask({ poll: { withinMs: POLL_MS } }, signal)) as Polled;
       if ('records' in polled) this.#unread = polled.records;
       return polled;
     } catch (error) {
@@ -183,7 +183,7 @@ export class Consumer implements AsyncDisposable {
   /** What is unread was polled before that, and may not be wanted after it. */
   #change(what: object, isAffected: (of: TopicPartition) => boolean = () => true): Promise<void> {
     return this.#inTurn(async () => {
-      await this.#ask(what);
+      await this.#client.ask(what);
       await this.#giveBack(isAffected);
     });
   }
@@ -201,7 +201,7 @@ export class Consumer implements AsyncDisposable {
     // What is somebody else's by now is read there.
     for (let first; (first = this.#unread.find(isOne));) {
       this.#forgetUnread(first);
-      await this.#ask(seeking({ ...first, offset: first.message.offset })).catch(() => {});
+      await this.#client.ask(seeking({ ...first, offset: first.message.offset })).catch(() => {});
     }
   }
 
@@ -217,7 +217,7 @@ export class Consumer implements AsyncDisposable {
   async commitOffsets(offsets?: PartitionOffset[]): Promise<void> {
     // Nobody else waits for the coordinator.
     const [kept] = await this.#inTurn(async () => [
-      this.#ask({ commit: { offsets: offsets ?? (await this.#given()) } }),
+      this.#client.ask({ commit: { offsets: offsets ?? (await this.#given()) } }),
     ]);
     await kept;
   }
@@ -234,7 +234,7 @@ export class Consumer implements AsyncDisposable {
   /** The partition's next message is from there, whether or not this is waited for. */
   seek(place: Place): Promise<void> {
     return this.#inTurn(async () => {
-      await this.#ask(seeking(place));
+      await this.#client.ask(seeking(place));
       this.#forgetUnread(place);
       if (this.#current && isSame(this.#current, place)) this.#current = undefined;
     });
@@ -245,7 +245,7 @@ export class Consumer implements AsyncDisposable {
   }
 
   async resume(partitions: TopicPartition[]): Promise<void> {
-    await this.#inTurn(() => this.#ask({ resume: { partitions } }));
+    await this.#inTurn(() => this.#client.ask({ resume: { partitions } }));
   }
 
   assignment(): Promise<Assigned[]> {
@@ -253,7 +253,7 @@ export class Consumer implements AsyncDisposable {
   }
 
   async #assignment(): Promise<Assigned[]> {
-    return ((await this.#ask({ assignment: {} })) as Assigned[]).map(of => {
+    return ((await this.#client.ask({ assignment: {} })) as Assigned[]).map(of => {
       const position = this.#unread.find(unread => isSame(unread, of))?.message.offset;
       if (position === undefined) return of;
       return { ...of, position, lag: of.lag === null || of.position === null ? null : of.lag + of.position - position };
@@ -273,9 +273,7 @@ export class Consumer implements AsyncDisposable {
     // A loop over its messages may be in the middle of one, and may be who has called this.
     await this.#polling?.catch(() => {});
     await this.#giveAllBack();
-    const client = this.#client;
-    this.#client = undefined;
-    await takeLeave(client, { close: { withinMs: CLOSE_MS } });
+    await this.#client.leave({ close: { withinMs: CLOSE_MS } });
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -284,10 +282,6 @@ export class Consumer implements AsyncDisposable {
 
   #open(): Promise<EngineClient> {
     return this.#clients.open('consumer', this.#clientId, this.#config);
-  }
-
-  async #ask(what: object, signal?: AbortSignal): Promise<unknown> {
-    return (await (this.#client ??= this.#open())).ask(what, signal);
   }
 }
 

@@ -1,12 +1,6 @@
 /** Sends records: partitioned, gathered in batches and sent again as Kafka's own producer does. */
 
-import {
-  takeLeave,
-  type Clients,
-  type EngineClient,
-  type NewMessage,
-  type TransactionStep,
-} from '../../internal/clients.js';
+import { LazyClient, type Clients, type NewMessage, type TransactionStep } from '../../internal/clients.js';
 import { checkNames, checkRecords, RECORD } from '../../internal/given.js';
 import type { ClusterOptions, NewRecord, Pipeline, ProduceRequest } from '../types.js';
 
@@ -31,21 +25,15 @@ export interface Sent {
 }
 
 export class Producer implements AsyncDisposable {
-  readonly #open: () => Promise<EngineClient>;
-  #client: Promise<EngineClient> | undefined;
+  readonly #client: LazyClient;
 
   constructor(clients: Clients, clientId: string, { config }: ProducerOptions) {
-    this.#open = () => clients.open('producer', clientId, config);
+    this.#client = new LazyClient(() => clients.open('producer', clientId, config));
   }
 
   /** Rejects with INVALID_CONFIG for configs that Kafka's producer does not take. */
   async connect(): Promise<void> {
-    await this.#opened();
-  }
-
-  /** Every call waits for this and nothing else, so that calls reach the engine in the order in which they were made. */
-  #opened(): Promise<EngineClient> {
-    return (this.#client ??= this.#open());
+    await this.#client.opened();
   }
 
   /** One for each message, in order. */
@@ -67,7 +55,7 @@ export class Producer implements AsyncDisposable {
       }),
     );
     if (messages.length === 0) return [];
-    const kept = (await (await this.#opened()).ask({ messages, ...options }, signal)) as Omit<Sent, 'topic'>[];
+    const kept = (await this.#client.ask({ messages, ...options }, signal)) as Omit<Sent, 'topic'>[];
     return kept.map((sent, index) => ({ topic: messages[index]!.topic, ...sent }));
   }
 
@@ -90,24 +78,22 @@ export class Producer implements AsyncDisposable {
   }
 
   async #transact(step: TransactionStep): Promise<void> {
-    await (await this.#opened()).ask({ transaction: step });
+    await this.#client.ask({ transaction: step });
   }
 
   /** What it is up to: each batch, until it is answered. */
   async look(): Promise<Pipeline> {
-    return (await (await this.#opened()).ask('look')) as Pipeline;
+    return (await this.#client.ask('look')) as Pipeline;
   }
 
   /** Done when everything is answered that was sent before. Nothing waits for more records meanwhile. */
   async flush(): Promise<void> {
-    await (await this.#client)?.ask('flush');
+    await this.#client.settle('flush');
   }
 
   /** Sends what is left first. */
   async disconnect(): Promise<void> {
-    const client = this.#client;
-    this.#client = undefined;
-    await takeLeave(client, 'flush');
+    await this.#client.leave('flush');
   }
 
   [Symbol.asyncDispose](): Promise<void> {
