@@ -45,11 +45,14 @@ impl OffsetIndex {
         self.entries.push(OffsetEntry { relative, position, first });
     }
 
-    /// Where to begin looking for the offset `base + relative`: the position of the batch that holds it, or of one
-    /// before that.
-    pub fn position_before(&self, relative: i64) -> u64 {
+    /// Where to begin looking for the offset `base + relative`: the entry of the batch that holds it, or of one
+    /// before that, as relative offset and position. Both are 0 before the first entry.
+    pub fn entry_before(&self, relative: i64) -> (u32, u32) {
         let after = self.entries.partition_point(|entry| i64::from(entry.first) <= relative);
-        after.checked_sub(1).and_then(|at| self.entries.get(at)).map_or(0, |entry| u64::from(entry.position))
+        after
+            .checked_sub(1)
+            .and_then(|at| self.entries.get(at))
+            .map_or((0, 0), |entry| (entry.relative, entry.position))
     }
 
     /// A position that the batch holding `base + relative` begins at or before, and one that it ends at or before, as
@@ -253,8 +256,8 @@ mod tests {
             prop_assert_eq!(&read, &index);
             for &(first, last, begin, end) in &batches {
                 for offset in (first..=last).map(i64::from) {
-                    prop_assert_eq!(index.position_before(offset), u64::from(begin));
-                    prop_assert!(read.position_before(offset) <= u64::from(begin));
+                    prop_assert_eq!(index.entry_before(offset).1, begin);
+                    prop_assert!(read.entry_before(offset).1 <= begin);
                     let (latest_begin, latest_end) = index.bounds(offset);
                     prop_assert_eq!(latest_begin, Some(u64::from(begin)));
                     prop_assert!(latest_end.is_none_or(|latest| latest >= u64::from(end)));

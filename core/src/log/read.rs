@@ -25,6 +25,8 @@ pub enum Read {
 pub struct ColdRange {
     pub file: FileName,
     pub at: u64,
+    /// Of the batch at `at`: its last offset by the index; at the file's beginning, its first by the file's name.
+    pub indexed: Offset,
     pub len: u64,
     /// Of `len`, what surely holds the first batch that is asked for.
     pub first: u64,
@@ -154,7 +156,7 @@ impl Log {
         let (bytes_max, at_least_one) = most;
         // Where memory has batches the file may still hold what was cut off before them.
         let below = self.hot.start().map_or(below, |start| below.min(start));
-        let at = segment.position_before(from);
+        let (at, indexed) = segment.position_before(from);
         let (begun, ended) = segment.positions_after(from);
         // To the end of the batch that holds `from`, which may not be the one at `at`; and as far as `bytes_max` may reach
         // from where it begins.
@@ -164,6 +166,7 @@ impl Log {
         ColdRange {
             file: segment.log_file().clone(),
             at,
+            indexed,
             len,
             first: first.min(len),
             from,
@@ -197,14 +200,13 @@ impl Log {
     /// ends what is given, and is met by the next read.
     pub fn cut(range: &ColdRange, bytes: Bytes) -> Result<Frame, ErrorCode> {
         let mut frame = Frame::default();
-        let (mut found, mut hole) = (0, None);
+        let (mut is_found, mut hole) = (false, None);
         for batch in cold_batches(range, bytes) {
             let (header, batch) = match batch {
-                // No CRC covers offsets: a first batch that no second one follows may be the one that is wrong.
-                Err(_) if found > 1 && !frame.is_empty() => break,
+                Err(_) if !frame.is_empty() => break,
                 batch => batch?,
             };
-            found += 1;
+            is_found = true;
             let is_passed = is_hole(&header, range.sparse_to);
             let is_first = range.at_least_one && frame.is_empty();
             let has_room = is_first || is_passed || frame.len() + batch.size() as u64 <= u64::from(range.bytes_max);
@@ -225,7 +227,7 @@ impl Log {
             hole.push_to(&mut frame);
         }
         // The range holds the whole batch that was asked for, unless the file was cut off.
-        if found > 0 { Ok(frame) } else { Err(ErrorCode::CorruptMessage) }
+        if is_found { Ok(frame) } else { Err(ErrorCode::CorruptMessage) }
     }
 }
 
@@ -234,14 +236,14 @@ fn is_hole(header: &BatchHeader, sparse_to: Option<Offset>) -> bool {
     header.is_placeholder() && sparse_to.is_some_and(|end| header.last_offset().saturating_add(1) < end)
 }
 
-/// The whole batches of a loaded range, from the one that holds `from` on. Their CRCs are not checked; that they follow
-/// each other is, since offsets lie outside the CRC, and so is that the first holds `from`, which a damaged index could
-/// have led beyond.
+/// The whole batches of a loaded range, from the one that holds `from` on. Their CRCs are not checked; their offsets
+/// are, which lie outside the CRC. Each follows the one before it. The first is where the index says, or else the second follows
+/// it; and it is not beyond `from`, where a damaged index could have led.
 pub(super) fn cold_batches(
     range: &ColdRange,
     bytes: Bytes,
 ) -> impl Iterator<Item = Result<(BatchHeader, Batch), ErrorCode>> {
-    let from = range.from;
+    let ColdRange { at, indexed, from, .. } = *range;
     let mut rest = bytes;
     let mut next = None;
     std::iter::from_fn(move || {
@@ -254,9 +256,15 @@ pub(super) fn cold_batches(
                 Err(_) => return Some(Err(ErrorCode::CorruptMessage)),
             };
             let bytes = rest.split_to(header.size());
-            let begins = next.unwrap_or_else(|| header.base_offset.min(from));
-            next = Some(header.last_offset().saturating_add(1));
-            if header.base_offset != begins || header.last_offset() < begins {
+            let end = header.last_offset().saturating_add(1);
+            let is_in_place = match next.replace(end) {
+                Some(begins) => header.base_offset == begins,
+                None => {
+                    let is_indexed = indexed == if at == 0 { header.base_offset } else { header.last_offset() };
+                    header.base_offset <= from && (is_indexed || rest.starts_with(&end.to_be_bytes()))
+                }
+            };
+            if !is_in_place || header.last_offset() < header.base_offset {
                 rest.clear();
                 return Some(Err(ErrorCode::CorruptMessage));
             }

@@ -180,9 +180,10 @@ impl Segment {
         !self.is_empty() && !self.has_records() && self.state.max_timestamp == Timestamp::NONE
     }
 
-    /// Where the batches that may hold `offset` begin.
-    pub fn position_before(&self, offset: Offset) -> u64 {
-        self.offsets.position_before(offset - self.base_offset)
+    /// Where the batches that may hold `offset` begin, and `ColdRange::indexed` of the first of them.
+    pub fn position_before(&self, offset: Offset) -> (u64, Offset) {
+        let (relative, position) = self.offsets.entry_before(offset - self.base_offset);
+        (u64::from(position), self.base_offset + i64::from(relative))
     }
 
     /// Where the batch holding `offset` has surely begun, and where it has surely ended.

@@ -66,7 +66,7 @@ pub(super) fn indexes(bytes: &[u8]) {
         assert_eq!(encoded, bytes[..encoded.len()]);
         assert!(bytes.len() - encoded.len() < OffsetIndex::ENTRY_BYTES as usize);
         for relative in [i64::MIN, -1, 0, 1, 1 << 20, i64::MAX] {
-            assert!(index.position_before(relative) < LOG_BYTES);
+            assert!(u64::from(index.entry_before(relative).1) < LOG_BYTES);
             let (begun, ended) = index.bounds(relative);
             assert!(begun.into_iter().chain(ended).all(|position| position < LOG_BYTES));
         }

@@ -268,6 +268,7 @@ fn a_failed_load_is_no_failure_of_the_dir_unless_storage_is_gone() {
     let range = ColdRange {
         file: "a-0/gone".into(),
         at: 0,
+        indexed: 0,
         len: 9,
         first: 9,
         from: 0,

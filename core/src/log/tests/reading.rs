@@ -199,11 +199,35 @@ fn what_lies_before_a_damaged_batch_is_read() {
     };
     // In the third batch: its first offset, its magic, its last record.
     for flipped in [2 * size + 7, 2 * size + 16, 3 * size - 1] {
-        assert_eq!([0, 6].map(|from| batches(from, flipped)), [Ok(2), Err(ErrorCode::CorruptMessage)], "{flipped}");
+        assert_eq!(
+            [0, 3, 6].map(|from| batches(from, flipped)),
+            [Ok(2), Ok(1), Err(ErrorCode::CorruptMessage)],
+            "{flipped}"
+        );
     }
     assert_eq!(batches(0, 2 * size - 1), Ok(1));
-    // The first batch seems to begin at 1. Nothing but the second says otherwise.
-    assert_eq!(batches(1, 7), Err(ErrorCode::CorruptMessage));
+}
+
+#[test]
+fn a_batch_that_is_loaded_alone_is_not_served_under_other_offsets() {
+    let mut shelf = Shelf::new(config(100_000));
+    let size = batch(4, 2_000, Timestamp(START)).size() as u64;
+    for at in 0..3 {
+        shelf.append(batch(4, 2_000, Timestamp(START + at))).unwrap();
+    }
+    shelf.chill();
+    for from in [1, 5, 9] {
+        let Read::Cold(range) = shelf.log.read(from, 100, 1, true).unwrap() else { panic!("it is hot") };
+        let mut bytes = shelf.world.disk.load(&range.file, range.at, size).unwrap().to_vec();
+        assert_eq!(Log::cut(&range, bytes.clone().into()).map(|frame| frame.len()), Ok(size));
+        bytes[7] ^= 1;
+        assert_eq!(Log::cut(&range, bytes.into()).map(|_| ()), Err(ErrorCode::CorruptMessage), "{from}");
+    }
+    // Where the log agrees with itself, it is the index that is wrong.
+    let Read::Cold(mut range) = shelf.log.read(5, 100, 100_000, true).unwrap() else { panic!("it is hot") };
+    range.indexed -= 1;
+    let bytes = shelf.world.disk.load(&range.file, range.at, range.len).unwrap();
+    assert_eq!(Log::cut(&range, bytes).map(|frame| frame.len()), Ok(range.len));
 }
 
 #[test]
