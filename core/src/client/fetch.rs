@@ -67,21 +67,13 @@ pub(super) fn read(answer: &Answer, from: &FetchFrom, place: &Place) -> Result<F
         high_watermark: partition.high_watermark,
         last_stable_offset: partition.last_stable_offset,
         log_start: partition.log_start_offset,
-        batches: batches(partition.records.clone().unwrap_or_default(), from.offset, Damage::Refuses)?,
+        batches: batches(partition.records.clone().unwrap_or_default(), from.offset)?,
     })
 }
 
-/// What a wrong CRC behind the first batch does to an answer.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Damage {
-    /// All of it. Worlds find by that a broker which serves damage (S2).
-    Refuses,
-    /// It ends there, and the damage is met by the next fetch.
-    Ends,
-}
-
-/// What was asked for from that offset on. A torn last batch is left out: the broker cut at the size limit.
-pub(super) fn batches(records: Bytes, from: Offset, damage: Damage) -> Result<Vec<Batch>, ClientError> {
+/// What was asked for from that offset on. A torn last batch is left out: the broker cut at the size limit. So is all from a
+/// wrong CRC on, which is an error once it stands first.
+pub(super) fn batches(records: Bytes, from: Offset) -> Result<Vec<Batch>, ClientError> {
     let is_empty = records.is_empty();
     let mut batches: Vec<Batch> =
         Batch::split(records, true).collect::<Result<_, _>>().map_err(ClientError::Corrupt)?;
@@ -90,8 +82,8 @@ pub(super) fn batches(records: Bytes, from: Offset, damage: Damage) -> Result<Ve
         return Err(ClientError::Corrupt(BatchError::Truncated));
     }
     match batches.iter().position(|batch| !batch.crc_is_right()) {
-        Some(sound @ 1..) if damage == Damage::Ends => batches.truncate(sound),
-        Some(_) => return Err(ClientError::Corrupt(BatchError::Crc)),
+        Some(0) => return Err(ClientError::Corrupt(BatchError::Crc)),
+        Some(sound) => batches.truncate(sound),
         None => {}
     }
     // Offsets go up, and nothing comes that lies wholly before what was asked.

@@ -389,7 +389,7 @@ impl Invariants {
         }
     }
 
-    /// S2: what a client is served has the right CRC.
+    /// S2: what a client is served makes sense to it. CRCs are looked at in the frames too, since a client passes some over.
     pub(super) fn on_served(&mut self, now: Instant, answer: &ClientAnswer) {
         if let Err(ClientError::Corrupt(why)) = &answer.result {
             self.violated(now, "S2", format!("a client is served what is damaged: {why}"));

@@ -72,13 +72,13 @@ impl Consumer {
     /// Whether all partitions could be read.
     pub(super) fn on_fetched(&mut self, now: Instant, broker: BrokerId, fetched: SessionFetched) -> bool {
         let Some(session) = self.sessions.get_mut(&broker) else { return true };
-        session.on_answer(fetched.session);
+        session.on_answer(&fetched);
         self.arrivals += 1;
         let mut is_well = true;
         for records in fetched.partitions {
             is_well &= records.error.is_none();
             let session = self.sessions.get(&broker);
-            let found = session.and_then(|session| session.find(&records.topic, records.topic_id, records.partition));
+            let found = session.and_then(|session| session.find(&records));
             if let Some((of, asked)) = found.map(|(of, asked)| (of.clone(), *asked)) {
                 is_well &= self.on_records(now, of, asked, records);
             }
@@ -123,7 +123,7 @@ impl Consumer {
         if told.records.is_empty() {
             return true;
         }
-        let batches = fetch::batches(told.records, asked.offset, fetch::Damage::Ends);
+        let batches = fetch::batches(told.records, asked.offset);
         let is_sound = batches.is_ok();
         partition.buffer = Some(match batches {
             Ok(batches) => Buffer::new(self.arrivals, batches, isolation, told.aborted),

@@ -3,7 +3,11 @@
 
 use super::{errand::Lease, partition::NamedPartition};
 use crate::{
-    client::{ClientError, question::SessionPartition},
+    client::{
+        ClientError,
+        question::SessionPartition,
+        reply::{SessionFetched, SessionRecords},
+    },
     error::ErrorCode,
     ids::{LeaderEpoch, Offset, TopicId},
     sorted::SortedMap,
@@ -26,6 +30,9 @@ pub(super) struct Session {
     epoch: i32,
     /// What the broker knows of, as it was asked for last.
     asked: SortedMap<NamedPartition, Asked>,
+    /// Without a session: the first that had records. Those behind it are asked for first, or it could fill every answer. In a
+    /// session the broker sees to that.
+    served: Option<NamedPartition>,
 }
 
 /// What a request has to say.
@@ -42,7 +49,9 @@ impl Session {
     pub fn next(&mut self, wanted: SortedMap<NamedPartition, Asked>) -> Saying {
         let before = std::mem::replace(&mut self.asked, wanted);
         let is_known = |of: &NamedPartition, asked: &Asked| self.epoch > 0 && before.get(of) == Some(asked);
-        let partitions = self.asked.iter().filter(|(of, asked)| !is_known(of, asked)).map(said).collect();
+        let passed = self.asked.keys().filter(|of| Some(*of) <= self.served.as_ref()).count();
+        let in_turn = self.asked.iter().skip(passed).chain(self.asked.iter().take(passed));
+        let partitions = in_turn.filter(|(of, asked)| !is_known(of, asked)).map(said).collect();
         // A topic that was made anew is another one.
         let is_gone = |of: &NamedPartition, before: &Asked| {
             self.asked.get(of).is_none_or(|asked| asked.topic_id != before.topic_id)
@@ -67,17 +76,20 @@ impl Session {
     }
 
     /// What was asked of a partition that an answer names by its topic's name or id.
-    pub fn find(&self, topic: &str, topic_id: TopicId, partition: i32) -> Option<(&NamedPartition, &Asked)> {
+    pub fn find(&self, told: &SessionRecords) -> Option<(&NamedPartition, &Asked)> {
         self.asked.iter().find(|(of, asked)| {
-            let is_topic = if topic_id.is_zero() { *of.topic == *topic } else { asked.topic_id == topic_id };
-            is_topic && of.partition == partition
+            let is_topic =
+                if told.topic_id.is_zero() { *of.topic == *told.topic } else { asked.topic_id == told.topic_id };
+            is_topic && of.partition == told.partition
         })
     }
 
-    pub fn on_answer(&mut self, session: i32) {
-        self.id = session;
+    pub fn on_answer(&mut self, fetched: &SessionFetched) {
+        self.id = fetched.session;
+        let served = fetched.partitions.iter().find(|told| self.id == 0 && !told.records.is_empty());
+        self.served = served.and_then(|told| self.find(told)).map(|(of, _)| of.clone());
         // A broker that remembers nothing is told all each time.
-        self.epoch = if session == 0 { 0 } else { self.epoch.checked_add(1).unwrap_or(1) };
+        self.epoch = if self.id == 0 { 0 } else { self.epoch.checked_add(1).unwrap_or(1) };
     }
 
     /// The next request begins another one.

@@ -17,7 +17,6 @@ use crate::{
     },
     effect::Frame,
     ids::{BrokerId, TopicId},
-    sorted::SortedMap,
     time,
 };
 
@@ -42,10 +41,10 @@ pub(in crate::client) fn request(head: Head<'_>, fetch: &SessionFetch) -> Result
     for (of, partitions) in by_topic(&fetch.partitions) {
         let mut topic = FetchTopic::default();
         match says_ids {
-            true => topic.topic_id = Uuid::from_bytes(of.1.0),
-            false => topic.topic = StrBytes::from(of.0),
+            true => topic.topic_id = Uuid::from_bytes(of.topic_id.0),
+            false => topic.topic = StrBytes::from(of.topic.as_str()),
         }
-        let partitions = partitions.into_iter().map(|asked| {
+        let partitions = partitions.iter().map(|asked| {
             let mut partition = FetchPartition::default();
             (partition.partition, partition.fetch_offset) = (asked.partition, asked.offset);
             partition.partition_max_bytes = number(fetch.partition_bytes_max);
@@ -61,8 +60,8 @@ pub(in crate::client) fn request(head: Head<'_>, fetch: &SessionFetch) -> Result
         for (of, partitions) in by_topic(&fetch.forgotten) {
             let mut topic = ForgottenTopic::default();
             match says_ids {
-                true => topic.topic_id = Uuid::from_bytes(of.1.0),
-                false => topic.topic = StrBytes::from(of.0),
+                true => topic.topic_id = Uuid::from_bytes(of.topic_id.0),
+                false => topic.topic = StrBytes::from(of.topic.as_str()),
             }
             topic.partitions = partitions.iter().map(|partition| partition.partition).collect();
             request.forgotten_topics_data.push(topic);
@@ -71,14 +70,9 @@ pub(in crate::client) fn request(head: Head<'_>, fetch: &SessionFetch) -> Result
     head.frame(&request)
 }
 
-type ByTopic<'a> = SortedMap<(&'a str, TopicId), Vec<&'a SessionPartition>>;
-
-fn by_topic(partitions: &[SessionPartition]) -> ByTopic<'_> {
-    let mut topics = ByTopic::new();
-    for partition in partitions {
-        topics.entry((&partition.topic, partition.topic_id)).or_default().push(partition);
-    }
-    topics
+/// Each run of one topic's partitions, with its first. Their order is kept: it is the one in which the answer is filled (KIP-74).
+fn by_topic(partitions: &[SessionPartition]) -> impl Iterator<Item = (&SessionPartition, &[SessionPartition])> {
+    partitions.chunk_by(|one, other| one.topic == other.topic).filter_map(|run| Some((run.first()?, run)))
 }
 
 pub(in crate::client) fn read(answer: &Answer, fetch: &SessionFetch) -> Result<SessionFetched, ClientError> {

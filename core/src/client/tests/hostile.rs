@@ -131,10 +131,8 @@ fn damaged_batches_are_said() {
     assert!(fetched(vec![good.clone(), placed(1, &[b"two"])], 0).is_ok());
     let mut bytes = good.to_bytes().to_vec();
     *bytes.last_mut().unwrap() ^= 1;
-    let mut damaged = Batch::parse(bytes.into()).unwrap();
-    assert_eq!(fetched(vec![damaged.clone()], 0), Err(ClientError::Corrupt(BatchError::Crc)));
-    damaged.place(1, 0);
-    assert_eq!(fetched(vec![good, damaged], 0), Err(ClientError::Corrupt(BatchError::Crc)));
+    let damaged = Batch::parse(bytes.into()).unwrap();
+    assert_eq!(fetched(vec![damaged], 0), Err(ClientError::Corrupt(BatchError::Crc)));
     // Going backwards, and standing still.
     assert_eq!(
         fetched(vec![placed(5, &[b"a"]), placed(4, &[b"b"])], 4),

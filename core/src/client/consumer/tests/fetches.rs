@@ -32,6 +32,21 @@ fn a_partition_that_always_has_more_keeps_no_other_waiting() {
 }
 
 #[test]
+fn without_a_session_who_was_served_first_is_asked_for_last() {
+    let mut stage = Stage::new(&[("auto.offset.reset", "earliest")]);
+    stage.session = 0;
+    stage.consumer.assign(stage.now.monotonic, vec![of(0), of(1)]);
+    for (served, order) in [(0, [1, 0]), (1, [0, 1])] {
+        stage.append(served, &["a"]);
+        stage.run();
+        stage.wait(REST);
+        assert_eq!(stage.values(), ["a"]);
+        let Some((_, Question::SessionFetch(fetch))) = stage.asked.pop() else { panic!("it does not fetch on") };
+        assert_eq!(fetch.partitions.iter().map(|asked| asked.partition).collect::<Vec<_>>(), order);
+    }
+}
+
+#[test]
 fn a_damaged_batch_is_told_of_in_its_turn_and_can_be_passed() {
     let mut stage = of_two_brokers();
     ["a", "b", "c"].into_iter().for_each(|value| stage.append(0, &[value]));

@@ -63,6 +63,8 @@ pub struct Stage {
     pub epoch_end: Option<(LeaderEpoch, Offset)>,
     /// A replica that is nearer than the leader, and up to where it has records.
     pub nearer: Option<(BrokerId, Offset)>,
+    /// The id of every session. 0: brokers have no room for one.
+    pub session: i32,
     sessions: SortedMap<BrokerId, SortedMap<PartitionIndex, Remembered>>,
     /// Fetches that wait for records.
     waiting: Vec<SessionFetch>,
@@ -90,6 +92,7 @@ impl Stage {
             logs: SortedMap::from([(0, Vec::new()), (1, Vec::new())]),
             epoch_end: None,
             nearer: None,
+            session: 7,
             sessions: SortedMap::new(),
             waiting: Vec::new(),
             refusals: Vec::new(),
@@ -312,7 +315,7 @@ impl Stage {
         for told in &partitions {
             session.get_mut(&told.partition).unwrap().end = Some(told.high_watermark);
         }
-        Reply::SessionFetch(SessionFetched { session: 7, partitions })
+        Reply::SessionFetch(SessionFetched { session: self.session, partitions })
     }
 }
 

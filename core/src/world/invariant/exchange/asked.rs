@@ -9,6 +9,7 @@ use kafka_wire_core::KafkaDecode;
 use crate::{
     error::ErrorCode,
     ids::{Offset, RequestId, TopicPartition},
+    record::Batch,
     time::Instant,
     trace::event::WaitReason,
     wire::{Api, message},
@@ -17,7 +18,7 @@ use crate::{
 
 /// How long a broker waits at most for whatever has no time of its own.
 const PATIENCE_MAX: Duration = Duration::from_secs(60);
-/// An answer to a Fetch that is no longer than this may be empty, and is read.
+/// An answer to a Fetch that is no longer than this may be empty.
 const EMPTY_FETCH_BYTES: usize = 512;
 /// Errors that say that nothing of the batch was appended, and that it never will be.
 const DEFINITE: [ErrorCode; 12] = [
@@ -160,9 +161,19 @@ impl Asked {
     pub fn check_answer(&self, frame: &Bytes, replicas: Replicas) -> Checked {
         match self.wish {
             Wish::Produce { acks: 1, .. } if replicas.are_several => Ok(()),
-            Wish::Fetch { .. } if self.has_waited && self.is_of_broker && replicas.may_be_throttled => Ok(()),
             Wish::Produce { .. } if !self.kept.is_empty() => self.check_produced(frame),
-            Wish::Fetch { patience, bytes_min } if bytes_min > 0 => self.check_fetched(frame, patience, bytes_min),
+            Wish::Fetch { patience, bytes_min } => {
+                let Some(told) = self.decode::<FetchResponse>(frame) else { return Ok(()) };
+                self.check_served(&told)?;
+                let is_held_back = self.has_waited && self.is_of_broker && replicas.may_be_throttled;
+                // Nobody doubts one with that much in it.
+                let is_full = !self.has_waited && frame.len() > EMPTY_FETCH_BYTES;
+                if bytes_min <= 0 || is_held_back || is_full {
+                    Ok(())
+                } else {
+                    self.check_waited(&told, patience, bytes_min)
+                }
+            }
             _ => Ok(()),
         }
     }
@@ -201,15 +212,21 @@ impl Asked {
         Ok(())
     }
 
+    /// S2: every batch has the right CRC, whoever gets it: a client, a follower or a member of the quorum.
+    fn check_served(&self, told: &FetchResponse) -> Checked {
+        let records = told.responses.iter().flat_map(|topic| &topic.partitions).filter_map(|row| row.records.clone());
+        for records in records {
+            if !Batch::split(records, true).all(|batch| batch.is_ok_and(|batch| batch.crc_is_right())) {
+                return Err(("S2", format!("request {:?} is served what is damaged", self.request)));
+            }
+        }
+        Ok(())
+    }
+
     /// P2: a Fetch is not answered with nothing before its time is over, nor lets it pass while there is enough for it. A higher
     /// watermark is something for a broker that serves consumers.
-    fn check_fetched(&self, frame: &Bytes, patience: Duration, bytes_min: i32) -> Checked {
+    fn check_waited(&self, told: &FetchResponse, patience: Duration, bytes_min: i32) -> Checked {
         let Some(at) = self.concluded_at else { return Ok(()) };
-        // Nobody doubts one with that much in it.
-        if !self.has_waited && (frame.len() > EMPTY_FETCH_BYTES || at >= self.came_at + patience) {
-            return Ok(());
-        }
-        let Some(told) = self.decode::<FetchResponse>(frame) else { return Ok(()) };
         let rows = || told.responses.iter().flat_map(|topic| &topic.partitions);
         if told.error_code != 0 || rows().next().is_none() || rows().any(|row| row.error_code != 0) {
             return Ok(());

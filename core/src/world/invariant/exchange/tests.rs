@@ -1,5 +1,12 @@
+use kafka_wire::FetchResponse;
+
 use super::*;
-use crate::trace::event::WaitReason;
+use crate::{
+    record::{BatchBuilder, Compression},
+    time::Timestamp,
+    trace::event::WaitReason,
+    wire::{Api, message},
+};
 
 const CONNECTION: ConnectionId = ConnectionId(7);
 
@@ -69,6 +76,24 @@ fn who_waits_leaves_neither_early_nor_late() {
     at(&mut exchanges, 1_000, &parked).unwrap();
     at(&mut exchanges, 501_000, &expired).unwrap();
     assert!(exchanges.parked.is_empty());
+}
+
+#[test]
+fn a_damaged_batch_is_found_behind_a_sound_one() {
+    let mut batch = BatchBuilder::new(Compression::None);
+    batch.append(Timestamp(1), None, Some(b"value"), &[]);
+    let batch = batch.finish(None).to_bytes();
+    for (flipped, expected) in [(0, Ok(())), (1, Err("S2"))] {
+        let mut records = batch.repeat(2);
+        *records.last_mut().unwrap() ^= flipped;
+        let mut told = FetchResponse::default();
+        told.responses.push(Default::default());
+        told.responses[0].partitions.push(Default::default());
+        told.responses[0].partitions[0].records = Some(records.into());
+        let mut exchanges = asked();
+        exchanges.on_frame(CONNECTION, message::response_frame(Api::Fetch, 18, 41, &told).unwrap().to_bytes());
+        assert_eq!(exchanges.settle(Instant(30), &[]).map_err(|(code, _)| code), expected);
+    }
 }
 
 #[test]
