@@ -2,6 +2,7 @@
 
 pub(crate) mod check;
 pub(crate) mod disk;
+mod flips;
 pub(super) mod follower;
 mod mending;
 mod reading;

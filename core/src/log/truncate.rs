@@ -17,7 +17,7 @@ use super::{
     segment::Segment,
 };
 use crate::{
-    effect::{FileName, Frame},
+    effect::FileName,
     error::ErrorCode,
     ids::Offset,
     record::{Batch, internal::TransactionMarker},
@@ -94,7 +94,7 @@ impl Truncation {
     /// Reads on as far as memory has it.
     ///
     /// # Errors
-    /// `CorruptMessage` where the log is damaged.
+    /// `CorruptMessage` where the log or its index is damaged.
     pub fn needs(&mut self, log: &Log, bytes_max: u32) -> Result<TruncationNeeds, ErrorCode> {
         if let Some(snapshots) = &self.snapshots {
             if let Some(offset) = snapshots.last() {
@@ -107,8 +107,12 @@ impl Truncation {
             match log.read_whole(self.next, self.to, bytes_max) {
                 Read::Cold(range) => return Ok(TruncationNeeds::Batches(range)),
                 Read::Hot(frame) if frame.is_empty() => self.to = self.next,
-                Read::Hot(frame) => self.take(frame)?,
+                Read::Hot(frame) => self.take(frame.to_bytes())?,
             }
+        }
+        if self.segment.offsets().last().is_some_and(|(_, position)| u64::from(position) == self.segment.size()) {
+            // The index has a batch end before the cut that does not.
+            return Err(ErrorCode::CorruptMessage);
         }
         if self.producers_from > self.to && !self.producers.is_empty() {
             // Compaction has put one batch in the place of many, and the cut goes before it: the snapshot is of the middle of it.
@@ -133,14 +137,19 @@ impl Truncation {
     /// Takes the range that was asked for.
     ///
     /// # Errors
-    /// `CorruptMessage` where it is damaged.
+    /// `CorruptMessage` where it or the index is damaged.
     pub fn on_batches(&mut self, range: &ColdRange, bytes: Bytes) -> Result<(), ErrorCode> {
-        let frame = Log::cut(range, bytes)?;
-        if frame.is_empty() {
+        let batches = Log::cut(range, bytes.clone())?.to_bytes();
+        if batches.is_empty() {
             // The batch reaches beyond the cut.
             self.to = self.next;
         }
-        self.take(frame)
+        let before = self.segment.size();
+        self.take(batches.clone())?;
+        // The file is cut at the segment's size, which is counted on from an entry of the index, and no CRC covers that.
+        let counted = bytes.get(..self.segment.size().saturating_sub(range.at) as usize);
+        let is_right = self.segment.size() == before || counted.is_some_and(|counted| counted.ends_with(&batches));
+        if is_right { Ok(()) } else { Err(ErrorCode::CorruptMessage) }
     }
 
     fn read_producers_from(&mut self, offset: Offset) {
@@ -149,8 +158,8 @@ impl Truncation {
         self.next = self.next.min(offset);
     }
 
-    fn take(&mut self, frame: Frame) -> Result<(), ErrorCode> {
-        for batch in Batch::split(frame.to_bytes(), false) {
+    fn take(&mut self, batches: Bytes) -> Result<(), ErrorCode> {
+        for batch in Batch::split(batches, false) {
             let batch = batch.map_err(|_| ErrorCode::CorruptMessage)?;
             let header = batch.header();
             if header.has_producer() && header.last_offset() >= self.producers_from {

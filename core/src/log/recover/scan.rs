@@ -33,7 +33,7 @@ pub(super) struct Scan {
     pub(super) is_rebuilt: bool,
     /// The batch to be read needs this many bytes.
     batch_bytes: u64,
-    /// A bad batch, whole by its length: if a good one follows, this is damage and no torn end.
+    /// A bad batch, whole by its length: if another follows, this is damage and no torn end.
     suspect: Option<BatchHeader>,
 }
 
@@ -83,7 +83,7 @@ impl Scan {
     /// Takes the batches of a load. `is_known` says whether a batch that is sound in itself can stand where it does.
     pub(super) fn read(&mut self, mut bytes: Bytes, mut is_known: impl FnMut(&Batch) -> bool) -> Scanned {
         if let Some(suspect) = self.suspect {
-            return self.after_suspect(&suspect, bytes);
+            return self.after_suspect(&suspect, &bytes);
         }
         loop {
             let left = self.bytes_left();
@@ -137,7 +137,7 @@ impl Scan {
         if at < self.point {
             return Scanned::Damaged(format!("the batch at byte {} was durable and is damaged", self.segment.size()));
         }
-        self.batch_bytes = 0;
+        self.batch_bytes = HEADER_BYTES as u64;
         match whole {
             Some(header) if (header.size() as u64) < self.bytes_left() => {
                 self.suspect = Some(header);
@@ -147,14 +147,14 @@ impl Scan {
         }
     }
 
-    /// S2: detected damage never silently shortens a log. A crash keeps a prefix, so nothing sound lies behind a torn end.
-    fn after_suspect(&mut self, suspect: &BatchHeader, bytes: Bytes) -> Scanned {
-        let follows = Batch::split(bytes, true).next().and_then(Result::ok).is_some_and(|next| {
-            next.header().base_offset == suspect.last_offset().saturating_add(1) && next.crc_is_right()
-        });
-        if follows {
+    /// S2: detected damage never silently shortens a log. A crash keeps a prefix, so no batch begins behind a torn end.
+    fn after_suspect(&mut self, suspect: &BatchHeader, bytes: &[u8]) -> Scanned {
+        // The suspect says twice how many offsets it has, unless it was compacted. Where it begins is known without it.
+        let counts = [i64::from(suspect.last_offset_delta) + 1, suspect.record_count.into()];
+        let ends = counts.map(|count| self.next_offset().saturating_add(count));
+        if BatchHeader::parse(bytes).is_ok_and(|next| ends.contains(&next.base_offset)) {
             let at = self.segment.size();
-            return Scanned::Damaged(format!("the batch at byte {at} is damaged, and sound ones follow it"));
+            return Scanned::Damaged(format!("the batch at byte {at} is damaged, and others follow it"));
         }
         Scanned::End { cut: self.bytes_left() }
     }

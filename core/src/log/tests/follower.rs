@@ -8,6 +8,7 @@ use super::{
 use crate::{
     config::TopicConfig,
     effect::{Input, WriteOp},
+    error::ErrorCode,
     ids::*,
     log::{
         CommitOutcome, FollowerBatches, Log, LogDir, Mark, OpenLog, Truncation, TruncationNeeds, checkpoint, layout,
@@ -144,12 +145,21 @@ impl Follower {
 
 /// Reads from the disk what the cut needs, then cuts.
 pub(in crate::log) fn truncate(world: &mut World, dir: &mut LogDir, log: &mut Log, to: Offset) -> Offset {
+    try_truncate(world, dir, log, to).expect("nothing is damaged")
+}
+
+pub(super) fn try_truncate(
+    world: &mut World,
+    dir: &mut LogDir,
+    log: &mut Log,
+    to: Offset,
+) -> Result<Offset, ErrorCode> {
     let mut truncation = Truncation::begin(log, to, world.now.wall).expect("nothing is pending");
     loop {
-        match truncation.needs(log, 3_000).unwrap() {
+        match truncation.needs(log, 3_000)? {
             TruncationNeeds::Batches(range) => {
                 let bytes = world.disk.load(&range.file, range.at, range.len).unwrap();
-                truncation.on_batches(&range, bytes).unwrap();
+                truncation.on_batches(&range, bytes)?;
             }
             TruncationNeeds::Document(file) => truncation.on_document(log, world.disk.file(&file)),
             TruncationNeeds::Nothing => break,
@@ -158,7 +168,7 @@ pub(in crate::log) fn truncate(world: &mut World, dir: &mut LogDir, log: &mut Lo
     let turn = &mut world.turn();
     let end = log.truncate(turn, dir, truncation);
     dir.issue(turn);
-    end
+    Ok(end)
 }
 
 pub(super) fn assert_holds(log: &Log, disk: &Disk, batches: &[Batch]) {

@@ -43,7 +43,7 @@ export const codesEn = {
   'invariant.S1':
     'Recovery after any crash, one during recovery included, gives a prefix of the appended batches with everything that was synced.',
   'invariant.S2':
-    'Data whose CRC is wrong is never served; damage is found and told, and never silently shortens a log.',
+    'Data whose CRC is wrong is never served; damage to batches is found and told, and never silently shortens a log. Leader epochs, indexes and checkpoints have no CRC, as in Kafka.',
   'invariant.S3': 'After a failed write a log dir takes no append until it was opened anew or made room.',
   'invariant.S4':
     'Compaction keeps the last record of each key and the marker of each transaction that has a record left, keeps the order, and crosses neither HW nor LSO.',
