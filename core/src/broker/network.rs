@@ -241,6 +241,8 @@ impl Network {
                 turn.note(Event::ResponseQueued { request, processor });
                 let response = Response { request, connection: id, frame };
                 self.processors[processor as usize].responses.push_back(response);
+            } else {
+                turn.note(Event::ResponseOmitted { request });
             }
         }
         connection.last_active = turn.now.monotonic;

@@ -43,8 +43,8 @@ events! {
     /// `peer`: by the brokers' own listener.
     ConnectionOpened { connection: ConnectionId, processor: u32, peer: bool }
     ConnectionClosed { connection: ConnectionId, why: CloseReason }
-    /// A whole frame is in; `bytes` without its length prefix.
-    RequestReceived { request: RequestId, connection: ConnectionId, processor: u32, api_key: i16, api_version: i16, correlation: i32, bytes: u32 }
+    /// A whole frame is in; `bytes` without its length prefix. `peer` again, for who has not seen the connection being opened.
+    RequestReceived { request: RequestId, connection: ConnectionId, processor: u32, api_key: i16, api_version: i16, correlation: i32, bytes: u32, peer: bool }
     /// `depth` requests are in the request queue with this one.
     RequestQueued { request: RequestId, depth: u32 }
     /// The request queue (or what lies behind it) is full, or one request of the connection is in hand.
@@ -55,6 +55,8 @@ events! {
     RequestReleased { request: RequestId, expired: bool }
     ResponseQueued { request: RequestId, processor: u32 }
     ResponseSent { request: RequestId, bytes: u32 }
+    /// The request is done, and wants no answer: acks=0.
+    ResponseOmitted { request: RequestId }
     /// An answer carried this error, at the top or for one partition.
     RequestRefused { request: RequestId, error: ErrorCode }
     BatchAppended { request: RequestId, topic: TopicId, partition: i32, offset: i64, records: u32, bytes: u32 }

@@ -19,7 +19,7 @@ use crate::{
 pub const PLAIN_EFFECTS: u64 = 0x1e27_db11_5e45_8b29;
 /// And the real one's, and its trace.
 pub const NODE_EFFECTS: u64 = 0x8edb_25b9_dac2_e532;
-pub const NODE_TRACE: u64 = 0xbf28_76e0_fa6e_166b;
+pub const NODE_TRACE: u64 = 0x011e_a19f_48db_d09e;
 
 /// The broker that the script is played to.
 pub fn node() -> Node {

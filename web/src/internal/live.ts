@@ -141,7 +141,7 @@ export class Live extends Changing {
 
   async #lookOnce(cluster: RunningCluster): Promise<void> {
     const ids = Array.from({ length: cluster.brokers }, (_, index) => index + 1);
-    const traces = await Promise.all(ids.map(id => cluster.trace(id, this.#next.get(id))));
+    const traces = await Promise.all(ids.map(id => cluster.trace(id, this.#next.get(id)).then(onPageClock)));
     if (this.#cluster !== cluster) return;
     const before = this.model.told;
     traces.forEach((trace, index) => {
@@ -154,6 +154,7 @@ export class Live extends Changing {
     this.model = together([...this.#models.values()]);
     const isBusy = this.model.told !== before;
     let isChanged = (await this.#lookAtBrokers(cluster)) || isBusy;
+    void this.#askForMetadata(cluster);
 
     const now = performance.now();
     const { logDirChanges } = this.model;
@@ -199,22 +200,20 @@ export class Live extends Changing {
       if (state === 'down' && model) this.#models.set(id, ended(model));
     }
     this.model = together([...this.#models.values()]);
-    const speaks = spokesman(standings);
-    const log = speaks?.quorum;
-    const metadataSeen = `${speaks?.id} ${log?.epoch} ${log?.logEnd}`;
-    if (speaks && metadataSeen !== this.#metadataSeen && !this.#isAskingForMetadata)
-      void this.#askForMetadata(cluster, speaks.id, metadataSeen);
     return true;
   }
 
   /** Beside everything else, too: what is not in memory any more comes from storage, which may be slow. */
-  async #askForMetadata(cluster: RunningCluster, broker: number, seen: string): Promise<void> {
+  async #askForMetadata(cluster: RunningCluster): Promise<void> {
+    const speaks = spokesman(this.standings);
+    const seen = `${speaks?.id} ${speaks?.quorum?.epoch} ${speaks?.quorum?.logEnd}`;
+    if (!speaks || seen === this.#metadataSeen || this.#isAskingForMetadata || this.#cluster !== cluster) return;
+    this.#metadataSeen = seen;
     this.#isAskingForMetadata = true;
     try {
-      const metadata = await cluster.metadata(broker);
+      const metadata = await cluster.metadata(speaks.id);
       if (this.#cluster !== cluster) return;
       this.metadata = metadata;
-      this.#metadataSeen = seen;
       this.changed();
     } catch {
       // With the next record of it somebody is asked again.
@@ -222,6 +221,13 @@ export class Live extends Changing {
       this.#isAskingForMetadata = false;
     }
   }
+}
+
+/** Each Worker's clock begins when it does: by its own, all that a broker does after a restart would seem long ago. */
+function onPageClock(trace: Trace): Trace {
+  const began = performance.timeOrigin;
+  const later = Math.round((trace.began - began) * 1e3);
+  return { ...trace, began, events: trace.events.map(event => ({ ...event, at: event.at + later })) };
 }
 
 function downOf(standings: readonly BrokerStanding[]): string {

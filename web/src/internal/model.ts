@@ -68,8 +68,6 @@ export interface Model {
   logDirChanges: number;
   /** Events that the page shows. */
   told: number;
-  /** Raised, per topic id, by whatever a reader could see: new records, a higher log start. */
-  recordChanges: ReadonlyMap<string, number>;
   /** Of this broker's replicas. */
   landmarks: Landmarks;
   /** What compaction came to last, under the same names: of so many segments, their bytes before and after. */
@@ -109,7 +107,6 @@ export function emptyModel(): Model {
     configChanges: 0,
     logDirChanges: 0,
     told: 0,
-    recordChanges: new Map(),
     landmarks: new Map(),
     compactions: new Map(),
   };
@@ -150,7 +147,6 @@ export function fold(model: Model, trace: Trace): Model {
     },
     io: new Set(model.io),
     paused: new Set(model.paused),
-    recordChanges: new Map(model.recordChanges),
     landmarks: new Map(model.landmarks),
     compactions: new Map(model.compactions),
   };
@@ -184,9 +180,6 @@ export function together(models: readonly Model[]): Model {
     new Set(models.flatMap((model, index) => [...of(model)].map(id => id * models.length + index)));
   const sum = (of: (model: Model) => number) => models.reduce((total, model) => total + of(model), 0);
   const requests = models.flatMap(({ requests }) => [...requests.values()]).sort((a, b) => a.received - b.received);
-  const recordChanges = new Map<string, number>();
-  for (const model of models)
-    for (const [topic, count] of model.recordChanges) recordChanges.set(topic, (recordChanges.get(topic) ?? 0) + count);
   return {
     requests: new Map(requests.map((request, index) => [index, request])),
     passed: Object.fromEntries(STAGES.map(stage => [stage, sum(({ passed }) => passed[stage])])) as Record<
@@ -206,7 +199,6 @@ export function together(models: readonly Model[]): Model {
     configChanges: sum(({ configChanges }) => configChanges),
     logDirChanges: sum(({ logDirChanges }) => logDirChanges),
     told: sum(({ told }) => told),
-    recordChanges,
     landmarks: new Map(),
     compactions: new Map(),
   };
@@ -214,7 +206,7 @@ export function together(models: readonly Model[]): Model {
 
 interface Draft extends Omit<
   Model,
-  'requests' | 'passed' | 'connections' | 'peers' | 'io' | 'paused' | 'recordChanges' | 'landmarks' | 'compactions'
+  'requests' | 'passed' | 'connections' | 'peers' | 'io' | 'paused' | 'landmarks' | 'compactions'
 > {
   requests: Map<number, Request>;
   passed: Record<Stage, number>;
@@ -222,7 +214,6 @@ interface Draft extends Omit<
   peers: DraftPeers;
   io: Set<number>;
   paused: Set<number>;
-  recordChanges: Map<string, number>;
   landmarks: Map<string, Dated>;
   compactions: Map<string, Compaction>;
 }
@@ -241,7 +232,7 @@ function isOfPeers(peers: DraftPeers, event: TraceEvent): boolean {
     return false;
   }
   const [connection, request] = [Number(event['connection']), Number(event['request'])];
-  if (event.name === 'ConnectionOpened' && Number(event['peer']) === 1) peers.connections.add(connection);
+  if (Number(event['peer']) === 1) peers.connections.add(connection);
   if (peers.connections.has(connection)) {
     if (event.name === 'RequestReceived') {
       peers.requests.set(request, connection);
@@ -273,7 +264,6 @@ function forgetOpen(draft: Draft, missed: bigint): void {
   // What is the newest of its kind is not known any more.
   draft.landmarks.clear();
   dropOpen(draft);
-  for (const [topic, count] of draft.recordChanges) draft.recordChanges.set(topic, count + 1);
 }
 
 function dropOpen(draft: Draft): void {
@@ -338,7 +328,7 @@ function closeConnection(draft: Draft, event: TraceEvent): void {
   const connection = Number(event['connection']);
   draft.connections.delete(connection);
   draft.paused.delete(connection);
-  // Nobody is left to answer: acks=0 and broken connections end here.
+  // Nobody is left to answer.
   for (const [id, request] of draft.requests)
     if (request.connection === connection && request.sent === undefined)
       draft.requests.set(id, { ...request, sent: event.at });
@@ -348,18 +338,12 @@ function changeTopics(draft: Draft): void {
   draft.topicChanges++;
 }
 
-function changeRecords(draft: Draft, event: TraceEvent): void {
-  draft.topicChanges++;
-  const topic = String(event['topic']);
-  draft.recordChanges.set(topic, (draft.recordChanges.get(topic) ?? 0) + 1);
-}
-
 function beginCompaction(draft: Draft, event: TraceEvent): void {
   draft.compactions.set(partitionOf(event), { segments: 0, before: 0, after: 0 });
 }
 
 function compact(draft: Draft, event: TraceEvent): void {
-  changeRecords(draft, event);
+  changeTopics(draft);
   const so = draft.compactions.get(partitionOf(event)) ?? { segments: 0, before: 0, after: 0 };
   draft.compactions.set(partitionOf(event), {
     segments: so.segments + Number(event['segments']),
@@ -405,12 +389,13 @@ const STEPS: Record<string, (draft: Draft, event: TraceEvent) => void> = {
   RequestReleased: (draft, event) => enter(draft, event, 'handler', { waitsFor: undefined }),
   ResponseQueued: (draft, event) => enter(draft, event, 'response-queue'),
   ResponseSent: send,
+  ResponseOmitted: (draft, event) => change(draft, event, () => ({ sent: event.at })),
   RequestRefused: (draft, event) =>
     change(draft, event, request => ({ refused: request.refused ?? String(event['error']) })),
-  HighWatermarkMoved: changeRecords,
-  BatchesReplicated: changeRecords,
-  LogStartMoved: changeRecords,
-  LogTruncated: changeRecords,
+  HighWatermarkMoved: changeTopics,
+  BatchesReplicated: changeTopics,
+  LogStartMoved: changeTopics,
+  LogTruncated: changeTopics,
   SegmentRolled: changeTopics,
   SegmentRemoved: changeTopics,
   CompactionBegun: beginCompaction,

@@ -105,3 +105,17 @@ test('a metadata log that is slow to come keeps nothing else from being seen', a
   expect(seen.at(-1)).toBe(cluster.brokers);
   live.leave();
 });
+
+test('what was decided while the metadata log was on its way is asked for, though nothing more happens', async () => {
+  const { cluster, live } = await following();
+  const standings = await cluster.standings();
+  const metadata = vi.spyOn(cluster, 'metadata').mockReturnValue(new Promise(done => setTimeout(done, 1_000, [])));
+  for (const logEnd of [100, 101]) {
+    const now = standings.map(standing => ({ ...standing, quorum: { ...standing.quorum!, logEnd } }));
+    vi.spyOn(cluster, 'standings').mockResolvedValue(now);
+    await vi.advanceTimersByTimeAsync(300);
+  }
+  await vi.advanceTimersByTimeAsync(5_000);
+  expect(metadata).toHaveBeenCalledTimes(2);
+  live.leave();
+});

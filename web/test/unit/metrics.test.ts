@@ -14,11 +14,9 @@ test('brokers and clients are told apart, and a request is timed to its answer',
   const counters = new Counters();
   counters.hear(
     trace([
-      ['ConnectionOpened', 0, { connection: 1, peer: 1 }],
-      ['ConnectionOpened', 0, { connection: 2, peer: 0 }],
-      ['RequestReceived', 0, { request: 1, connection: 1, api_key: 1 }],
-      ['RequestReceived', 0, { request: 2, connection: 2, api_key: 1 }],
-      ['RequestReceived', 1_000, { request: 3, connection: 2, api_key: 0 }],
+      ['RequestReceived', 0, { request: 1, peer: 1, api_key: 1 }],
+      ['RequestReceived', 0, { request: 2, peer: 0, api_key: 1 }],
+      ['RequestReceived', 1_000, { request: 3, peer: 0, api_key: 0 }],
       ['BatchAppended', 1_500, { request: 3, records: 5, bytes: 100 }],
       ['BatchesReplicated', 1_600, { bytes: 70 }],
       ['ResponseSent', 4_000, { request: 3 }],

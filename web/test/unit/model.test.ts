@@ -152,6 +152,11 @@ describe('other brokers’ requests', () => {
     expect(asked.events.map(({ name }) => name)).toEqual(['CommitIssued', 'CommitDone']);
   });
 
+  test('are known though the opening of their connection was missed', () => {
+    const { peers, requests } = folded([{ ...received(1), peer: 1 }], emptyModel(), 5n);
+    expect([peers.asked, requests.size]).toEqual([1, 0]);
+  });
+
   test('end with their connection, and with their broker', () => {
     const open = folded([opened, received(1)]);
     expect(open.peers.requests.size).toBe(1);

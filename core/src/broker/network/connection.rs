@@ -194,6 +194,7 @@ impl Connection {
             api_version: version,
             correlation,
             bytes,
+            peer: listener == Listener::Broker,
         });
         Ok(Next::Request(Request {
             ask: Ask { request, connection, listener, api, version, correlation },

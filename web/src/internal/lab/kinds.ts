@@ -13,6 +13,7 @@ export const KINDS = {
     'RequestReleased',
     'ResponseQueued',
     'ResponseSent',
+    'ResponseOmitted',
     'RequestRefused',
   ],
   log: [

@@ -147,7 +147,7 @@ export const en = {
   'cluster.kill.broker': 'Kill broker {broker}',
   'cluster.stop.broker': 'Stop broker {broker}',
   'cluster.start.broker': 'Start broker {broker}',
-  'cluster.trouble': 'It could not be started. The others go on.',
+  'cluster.trouble': 'It cannot run. The others go on.',
   link: 'link',
   'link.drag': 'Drag to another broker to cut the link between them',
   'who.broker': 'Broker {index}',
@@ -340,6 +340,7 @@ export const en = {
   'event.RequestParked': 'Request {request} waits in purgatory for {why}',
   'event.RequestReleased': 'Request {request} leaves purgatory (out of time: {expired})',
   'event.ResponseQueued': 'Answer to request {request} in the response queue of processor {processor}',
+  'event.ResponseOmitted': 'Request {request} is done, and wants no answer',
   'event.ResponseSent': 'Answer to request {request} sent, {bytes} bytes',
   'event.RequestRefused': 'Request {request} answered with {error}',
   'event.BatchAppended':

@@ -136,7 +136,7 @@ export const zhHans: Catalogue = {
   'cluster.kill.broker': '强制终止 Broker {broker}',
   'cluster.stop.broker': '停止 Broker {broker}',
   'cluster.start.broker': '启动 Broker {broker}',
-  'cluster.trouble': '无法启动。其他 Broker 继续运行。',
+  'cluster.trouble': '无法运行。其他 Broker 继续运行。',
   link: '链路',
   'link.drag': '拖到另一个 Broker 上，切断两者之间的链路',
   'who.broker': 'Broker {index}',
@@ -326,6 +326,7 @@ export const zhHans: Catalogue = {
   'event.RequestParked': '请求 {request} 在 Purgatory 中等待{why}',
   'event.RequestReleased': '请求 {request} 离开 Purgatory（超时：{expired}）',
   'event.ResponseQueued': '请求 {request} 的应答进入 Processor {processor} 的响应队列',
+  'event.ResponseOmitted': '请求 {request} 已处理完毕，无需应答',
   'event.ResponseSent': '请求 {request} 的应答已发送，{bytes} 字节',
   'event.RequestRefused': '请求 {request} 的应答为 {error}',
   'event.BatchAppended':

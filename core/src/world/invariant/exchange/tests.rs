@@ -41,6 +41,7 @@ fn asked() -> Exchanges {
             api_version: 18,
             correlation,
             bytes: 0,
+            peer: false,
         };
         exchanges.on_event(0, Instant(20), &received, |_| 0).unwrap();
     }

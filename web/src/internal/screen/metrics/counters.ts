@@ -3,7 +3,7 @@
 import type { Trace, TraceEvent } from '../../../public/types.js';
 
 const [PRODUCE, FETCH] = [0, 1];
-/** Requests that are remembered until they are answered. Those with acks=0 never are. */
+/** Requests that are remembered until they are done. Those whose connection closes never are. */
 const OPEN_MAX = 1_000;
 
 export interface Counts {
@@ -33,7 +33,6 @@ export class Counters {
   counts: Counts = { ...NOTHING };
   /** Events were lost: what was counted since then is too little. */
   isTorn = false;
-  readonly #peers = new Set<number>();
   /** Produce requests that wait for their answer, and since when. */
   readonly #open = new Map<number, number>();
 
@@ -58,14 +57,7 @@ export class Counters {
     const of = (field: string) => Number(event[field]);
     switch (event.name) {
       case 'BrokerStarted':
-        this.#peers.clear();
         this.#open.clear();
-        return;
-      case 'ConnectionOpened':
-        if (of('peer') === 1) this.#peers.add(of('connection'));
-        return;
-      case 'ConnectionClosed':
-        this.#peers.delete(of('connection'));
         return;
       case 'BatchAppended':
         counts.messagesIn += of('records');
@@ -76,6 +68,7 @@ export class Counters {
         return;
       case 'RequestReceived':
         return this.#received(event);
+      case 'ResponseOmitted':
       case 'ResponseSent': {
         const since = this.#open.get(of('request'));
         if (since === undefined) return;
@@ -89,7 +82,7 @@ export class Counters {
   #received(event: TraceEvent): void {
     const api = Number(event['api_key']);
     if (api === FETCH) {
-      if (this.#peers.has(Number(event['connection']))) this.counts.followerFetches++;
+      if (Number(event['peer']) === 1) this.counts.followerFetches++;
       else this.counts.consumerFetches++;
     } else if (api === PRODUCE) {
       this.counts.produceRequests++;

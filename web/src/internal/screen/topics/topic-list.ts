@@ -24,13 +24,13 @@ const REFUGE: Refuge = {
 export class TopicList extends Screen {
   protected override readonly refuge = REFUGE;
   readonly #facts = new TopicFacts(() => this.requestUpdate());
-  /** Of which topics, at which moment, the facts were asked for. */
+  /** Of which topics and which configs the facts were asked for. Records that come change none of them. */
   #askedFor = '';
 
   override willUpdate(): void {
     const { cluster, live } = this.session;
     const names = live.topics.map(({ name }) => name);
-    const askedFor = `${names.join()} ${live.model.topicChanges}`;
+    const askedFor = `${live.topics.map(({ id }) => id).join()} ${live.model.configChanges}`;
     if (!cluster || names.length === 0 || askedFor === this.#askedFor) return;
     this.#askedFor = askedFor;
     void this.#facts.look(cluster, names);
