@@ -166,3 +166,13 @@ test('the Tab key does not wait for names while no broker serves', async () => {
   cluster.topics = cluster.connect = () => new Promise<never>(() => {});
   expect(await Promise.all([names.topic(), names.config(), names.group()])).toEqual([[], [], []]);
 });
+
+test('a pipe says where it is cut short, and Ctrl+C sends no more of it', async () => {
+  const { shell: opened, sent } = shell();
+  const ran = opened.enter('seq 10001 | kafka-console-producer --topic t --sync');
+  while (sent.length < 3) await Promise.resolve();
+  opened.interrupt();
+  await ran;
+  expect(sent).toHaveLength(3);
+  expect(opened.said.entries.find(({ note }) => note === 'cut')?.text).toBe('10,000');
+});

@@ -3,9 +3,9 @@
  * there for how to ask again.
  */
 
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import answers from '../console/fixtures/answers.json' with { type: 'json' };
-import { replaying } from '../console/replay.js';
+import { replaying, type Exchange } from '../console/replay.js';
 import { essence, tell } from '../console/tell.js';
 
 /** Each names and makes things of its own, and time goes by between them. */
@@ -31,5 +31,31 @@ describe('says what the real tool says', () => {
     expect(alike(line, ours.out)).toEqual(alike(line, tool.out));
     expect(alike(line, essence(ours.err))).toEqual(alike(line, tool.err));
     expect(ours.code).toBe(tool.code);
+  });
+});
+
+describe('a reset whose coordinator goes away before it has told where the group is', () => {
+  const { line, tool, exchanges } = answers.find(({ line }) => line.includes('--to-current'))!;
+  const isOf = (key: string) => (exchange: Exchange) => exchange.question.split(' ')[1]!.startsWith(key);
+  const [isOffsetFetch, isFindCoordinator] = [isOf('0009'), isOf('000a')];
+
+  async function told(exchanges: Exchange[]) {
+    vi.useFakeTimers();
+    const [found] = await Promise.all([tell(line, replaying(exchanges)), vi.runAllTimersAsync()]);
+    vi.useRealTimers();
+    return found;
+  }
+
+  test('asks the next one', async () => {
+    const at = exchanges.findLastIndex(isFindCoordinator);
+    const { question, answer } = exchanges[at]!;
+    // Behind the group's name stands its coordinator.
+    const gone = { question, answer: answer.replace(/(?<=69646c65).{8}/, '00000063') };
+    expect((await told(exchanges.toSpliced(at, 0, gone))).out).toEqual(tool.out);
+  });
+
+  test('does not take the group for one that has read nothing', async () => {
+    const { out, err } = await told(exchanges.filter(exchange => !isOffsetFetch(exchange)));
+    expect([...out, ...err].join()).toContain('disconnected');
   });
 });

@@ -137,10 +137,22 @@ async function offsetsOf(
   );
 }
 
-export async function coordinatorOf(asking: Asking, group: string) {
+type Coordinator = Of<(typeof FindCoordinator)['answer']>['coordinators'][number];
+
+/** It is looked for anew with each try: the one before may have gone. */
+export async function atCoordinator<T>(
+  asking: Asking,
+  group: string,
+  ask: (of: Coordinator) => Promise<T>,
+): Promise<T> {
   return persistently(async () => {
     const { coordinators } = await asking.ask(FindCoordinator, { keyType: 0, keys: [group] });
     coordinators.forEach(check);
-    return coordinators[0]!;
+    return ask(coordinators[0]!);
   });
+}
+
+/** For what is not asked twice. */
+export function coordinatorOf(asking: Asking, group: string): Promise<Coordinator> {
+  return atCoordinator(asking, group, async found => found);
 }

@@ -14,6 +14,7 @@ export type Note =
   | 'commands'
   | 'next'
   | 'left-out'
+  | 'cut'
   | 'help'
   | 'version'
   | 'reading'

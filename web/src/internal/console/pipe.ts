@@ -8,6 +8,8 @@ export interface Piped {
   words: string[];
   /** Missing: what is typed is read. */
   input?: string[];
+  /** More lines were asked for. */
+  isCut?: boolean;
 }
 
 /** undefined: it pipes what nobody here can. */
@@ -23,7 +25,11 @@ export function pipeOf(line: readonly Word[]): Piped | undefined {
   const [first, last] = (given.length === 1 ? ['1', ...given] : given).map(Number);
   if (given.length > 2 || !Number.isInteger(first) || !Number.isInteger(last)) return undefined;
   const count = Math.max(0, Math.min(last! - first! + 1, LINES_MAX));
-  return { words, input: Array.from({ length: count }, (_, index) => String(first! + index)) };
+  return {
+    words,
+    input: Array.from({ length: count }, (_, index) => String(first! + index)),
+    isCut: last! - first! >= LINES_MAX,
+  };
 }
 
 function echoed(given: readonly string[]): string[] {

@@ -2,6 +2,7 @@
 
 import { Changing } from '../changing.js';
 import type { RunningCluster } from '../cluster.js';
+import { number } from '../format.js';
 import { isUnserved } from '../quorum.js';
 import { Scrollback } from '../scrollback.js';
 import type { Around, Note } from './command.js';
@@ -61,13 +62,16 @@ export class Shell extends Changing {
     const piped = pipeOf(words);
     if (words[0]!.text === 'clear') this.said.clear();
     else if (!piped) this.#say('note', line, 'unknown');
-    else await this.#run(piped.words, piped.input);
+    else {
+      if (piped.isCut) this.#say('note', number(piped.input!.length), 'cut');
+      await this.#run(piped.words, piped.input);
+    }
   }
 
   /** Ctrl+C. */
   interrupt(): void {
     this.#running?.interrupting.abort();
-    this.#running?.input.end();
+    this.#running?.input.drop();
   }
 
   /** Ctrl+D: there is no more to read. */
@@ -175,6 +179,12 @@ class Typed {
   end(): void {
     this.#isEnded = true;
     this.#wake();
+  }
+
+  /** What was not read yet never will be. */
+  drop(): void {
+    this.#lines.length = 0;
+    this.end();
   }
 
   async *lines(): AsyncGenerator<string> {

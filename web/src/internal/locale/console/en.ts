@@ -24,6 +24,7 @@ export const consoleEn = {
   'console.note.commands': 'What there is. Each takes --help:',
   'console.note.next': 'This comes next, once Ctrl+C or “Stop” has ended what runs: {about}',
   'console.note.left-out': 'Too many lines wait already. This one will not be run: {about}',
+  'console.note.cut': 'Here a pipe carries only the first {about} lines.',
   'console.note.absent': '{about} has no meaning in this page, or is not there yet.',
   'console.note.expression-unsupported':
     'Expressions here are RE2’s, so that none holds up the page: no looking ahead with (?= or (?!, no references such as \\1, no counts above 1,000. Try another way to say {about}',

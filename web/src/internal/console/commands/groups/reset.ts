@@ -1,14 +1,6 @@
 /** `kafka-consumer-groups --reset-offsets`: where a group without members goes on. */
 
-import {
-  coordinatorOf,
-  EARLIEST,
-  LATEST,
-  metadata,
-  offsetsAt,
-  persistently,
-  type TopicPartition,
-} from '../../cluster.js';
+import { atCoordinator, EARLIEST, LATEST, metadata, offsetsAt, type TopicPartition } from '../../cluster.js';
 import { logged, type Around } from '../../command.js';
 import { illegalArgument } from '../../thrown.js';
 import { OffsetCommit } from '../../../wire/apis.js';
@@ -80,7 +72,7 @@ async function stateOf(group: string, { asking }: Around): Promise<string> {
 
 async function planOf(group: string, options: GroupOptions, around: Around): Promise<Next[]> {
   const { asking, out } = around;
-  const committed = await committedOf(asking, group).catch(() => []);
+  const committed = await committedOf(asking, group);
   const partitions = await partitionsOf(options, committed, around);
   const at = (at: bigint, of = partitions) =>
     offsetsAt(
@@ -186,7 +178,6 @@ function timeOf(options: GroupOptions): bigint {
 }
 
 async function commit(group: string, plan: Next[], { asking }: Around): Promise<void> {
-  const { nodeId } = await coordinatorOf(asking, group);
   const topics = [...new Set(plan.map(({ topic }) => topic))].map(name => ({
     name,
     partitions: plan
@@ -194,7 +185,7 @@ async function commit(group: string, plan: Next[], { asking }: Around): Promise<
       .map(({ partition, offset }) => ({ partition, offset, leaderEpoch: -1, metadata: '' })),
   }));
   const question = { group, memberEpoch: -1, memberId: '', instanceId: null, topics };
-  await persistently(async () => {
+  await atCoordinator(asking, group, async ({ nodeId }) => {
     const answer = await asking.ask(OffsetCommit, question, nodeId);
     answer.topics.flatMap(({ partitions }) => partitions).forEach(check);
   });

@@ -1,6 +1,6 @@
 /** Groups as their coordinators tell them, whichever protocol their members speak. */
 
-import { coordinatorOf, metadata, persistently, type TopicPartition } from '../../cluster.js';
+import { atCoordinator, metadata, persistently, type TopicPartition } from '../../cluster.js';
 import type { Asking } from '../../../wire/asking.js';
 import { ConsumerGroupDescribe, DescribeGroups, ListGroups, OffsetFetch } from '../../../wire/apis.js';
 import { int16, int32, plainArray, plainString, plainStruct, Reader, type Of } from '../../../wire/types.js';
@@ -45,9 +45,8 @@ export async function listed(asking: Asking) {
 }
 
 export async function described(asking: Asking, id: string): Promise<SeenGroup> {
-  const coordinator = await coordinatorOf(asking, id);
   const question = { groups: [id], includeAuthorizedOperations: false };
-  return persistently(async () => {
+  return atCoordinator(asking, id, async coordinator => {
     const group = (await asking.ask(ConsumerGroupDescribe, question, coordinator.nodeId)).groups[0]!;
     if (group.errorCode !== GROUP_ID_NOT_FOUND) {
       check(group);
@@ -81,9 +80,8 @@ export interface Committed extends TopicPartition {
 }
 
 export async function committedOf(asking: Asking, id: string): Promise<Committed[]> {
-  const { nodeId } = await coordinatorOf(asking, id);
   const question = { groups: [{ id, memberId: null, memberEpoch: -1, topics: null }], requireStable: false };
-  return persistently(async () => {
+  return atCoordinator(asking, id, async ({ nodeId }) => {
     const group = (await asking.ask(OffsetFetch, question, nodeId)).groups[0]!;
     check(group);
     return group.topics
