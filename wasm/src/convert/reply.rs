@@ -3,7 +3,7 @@
 use ottla_core::{
     client::reply::{ConfigEntry, ConfigSource, Fetched, FoundOffset, RecordMetadata},
     error::ErrorCode,
-    record::{Batch, Record, TimestampType},
+    record::{Batch, BatchBuilder, Compression, Record, TimestampType},
 };
 use ottla_js::{error::Refusal, value::to_js};
 use serde::Serialize;
@@ -13,6 +13,10 @@ use super::{bytes_or_null, date};
 
 /// Records of one batch take no more than this when they are decompressed.
 const BATCH_BYTES_MAX: usize = 64 * 1024 * 1024;
+/// An answer ends behind the batch with which so much was decompressed: a megabyte of them may hold gigabytes.
+const UNPACKED_BYTES_MAX: usize = 16 * 1024 * 1024;
+/// What JavaScript takes for a header beside its bytes, about.
+const HEADER_WEIGHT: usize = 100;
 
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
@@ -52,7 +56,12 @@ struct JsFetched {
 }
 
 pub fn fetched(fetched: &Fetched) -> Result<JsValue, Refusal> {
-    let batches = fetched.batches.iter().map(JsBatch::new).collect::<Result<_, _>>()?;
+    let mut unpacked = 0;
+    let batches = fetched
+        .batches
+        .iter()
+        .map_while(|batch| (unpacked < UNPACKED_BYTES_MAX).then(|| JsBatch::new(batch, &mut unpacked)));
+    let batches = batches.collect::<Result<_, _>>()?;
     Ok(to_js(&JsFetched { high_watermark: fetched.high_watermark, log_start: fetched.log_start, batches }))
 }
 
@@ -95,12 +104,21 @@ pub(super) struct JsRecord {
 struct Preserved(#[serde(with = "serde_wasm_bindgen::preserve")] JsValue);
 
 impl JsBatch {
-    fn new(batch: &Batch) -> Result<Self, Refusal> {
+    /// Adds to `unpacked` what its records take, if it is compressed.
+    fn new(batch: &Batch, unpacked: &mut usize) -> Result<Self, Refusal> {
         let corrupt =
             |why: ottla_core::record::BatchError| Refusal::kafka(ErrorCode::CorruptMessage, Some(why.to_string()));
         let header = batch.header();
         let records = batch.records(BATCH_BYTES_MAX).map_err(corrupt)?;
-        let records = records.map(|record| record.map(|record| js_record(&record)));
+        let compression = header.compression().map_err(corrupt)?;
+        let records = records.map(|record| {
+            let record = record?;
+            if compression != Compression::None {
+                let size = BatchBuilder::size_max(record.key.as_deref(), record.value.as_deref(), &record.headers);
+                *unpacked = unpacked.saturating_add(size + record.headers.len() * HEADER_WEIGHT);
+            }
+            Ok(js_record(&record))
+        });
         Ok(Self {
             base_offset: header.base_offset,
             last_offset: header.last_offset(),
@@ -108,7 +126,7 @@ impl JsBatch {
             magic: header.magic,
             crc: header.crc,
             attributes: header.attributes,
-            compression: header.compression().map_err(corrupt)?.name(),
+            compression: compression.name(),
             timestamp_type: match header.timestamp_type() {
                 TimestampType::CreateTime => "CreateTime",
                 TimestampType::LogAppendTime => "LogAppendTime",

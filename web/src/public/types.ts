@@ -142,6 +142,7 @@ export interface FetchRequest {
   topic: string;
   partition: number;
   offset: bigint;
+  /** As they are stored. Of compressed batches fewer are given, once they have unpacked to 16 MiB. */
   maxBytes?: number;
   maxWaitMs?: number;
   minBytes?: number;
@@ -207,7 +208,7 @@ export interface BrokerStanding {
   why?: string;
   /** How often its log dir was opened. */
   epoch: number;
-  /** What kept it from starting, in the engine's words. */
+  /** What kept it from starting or from going on, in the engine's words. */
   trouble?: string;
   /** Brokers from which nothing gets through to it. */
   unheard: number[];

@@ -53,4 +53,15 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
     await isAt(written - 99);
     expect(tab.errors).toEqual([]);
   });
+
+  test('a hidden page whose records were deleted reads on from what is left', async () => {
+    await tab.look(
+      `Object.defineProperty(document, 'hidden', { value: true });
+      await new Promise(looked => setTimeout(looked, 500));
+      await ottla.cluster.deleteRecords('orders', 0, BigInt(of));`,
+      written - 3,
+    );
+    await tab.click('.records button', 'Read');
+    await tab.until('three records', `return root.querySelectorAll('.record-table .value').length === 3`);
+  });
 });

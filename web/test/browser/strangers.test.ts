@@ -91,6 +91,34 @@ describe.each(BROWSERS)('in %s', (_, start) => {
     await tab.screenshot('strangers-messages');
   });
 
+  test('of 50,000 headers the first are drawn, and the others counted', async () => {
+    await tab.look(`await ottla.cluster.createTopic({ name: 'heads' });
+      const headers = Array(50_000).fill(['a', 'b']);
+      await ottla.cluster.produce({ topic: 'heads', partition: 0, records: [{ headers }] });`);
+    await tab.show('messages');
+    await tab.choose('#topic', 'heads');
+    await tab.click('.record-table td', 'and 49,992 more');
+    await tab.has('.record', 'and 49,900 more');
+    if (!(await tab.look('return root.querySelector(".record details").open'))) await tab.click('.record summary');
+    await tab.has('.fields li', 'headerKey');
+    expect(await tab.look('return root.querySelectorAll("*").length')).toBeLessThan(5_000);
+    await tab.screenshot('strangers-headers');
+    await tab.look(`await ottla.cluster.deleteTopic('heads')`);
+  });
+
+  test('a fetch of a few kilobytes does not unpack all that they hold', async () => {
+    const given = await tab.look(`${PRELUDE}
+      const cluster = await Cluster.start({ storage: 'memory', brokers: 1 });
+      const place = { topic: 'zeros', partition: 0 };
+      await cluster.createTopic({ name: place.topic });
+      const records = [{ value: new Uint8Array(1_000_000) }];
+      for (let sent = 0; sent < 20; sent++) await cluster.produce({ ...place, records, compression: 'zstd' });
+      const fetched = [await cluster.fetch({ ...place, offset: 0n }), await cluster.fetch({ ...place, offset: 17n })];
+      cluster.kill();
+      return fetched.map(({ batches }) => batches.length);`);
+    expect(given).toEqual([17, 3]);
+  });
+
   test('the longest name of a topic makes no screen wider than a phone', async () => {
     const name = 'w'.repeat(249);
     await tab.look('await ottla.cluster.createTopic({ name: of })', name);

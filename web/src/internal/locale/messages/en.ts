@@ -58,6 +58,7 @@ export const messagesEn = {
   'record.key': 'Key',
   'record.value': 'Value',
   'record.headers': 'Headers',
+  'record.headers.more': 'and {more} more',
   'record.marker.commit': 'A transaction ends here: COMMIT marker. No consumer is given it.',
   'record.marker.abort': 'A transaction ends here: ABORT marker. No consumer is given it.',
   'record.title': 'Partition {partition}, offset {offset}',

@@ -51,6 +51,7 @@ export const messagesZhHans: Record<keyof typeof messagesEn, Message> = {
   'record.key': '键',
   'record.value': '值',
   'record.headers': '消息头',
+  'record.headers.more': '另有 {more} 个',
   'record.marker.commit': '事务在此结束：COMMIT 标记。消费者不会收到它。',
   'record.marker.abort': '事务在此结束：ABORT 标记。消费者不会收到它。',
   'record.title': '分区 {partition}，位移 {offset}',

@@ -6,6 +6,7 @@ import { text } from '../../locale.js';
 import type { ReadRecord } from '../../reader.js';
 import { content } from '../fragments.js';
 import { Screen } from '../screen.js';
+import { HEADERS_MAX } from './headers.js';
 
 const ROW = 16;
 const PAGE = 32 * ROW;
@@ -31,7 +32,8 @@ export class BatchBytes extends Screen {
     if (!inspected) return;
     if (!isSameBatch) this.#view = readBatch(inspected.batch.bytes);
     const fields = this.#view.fields.filter(({ record }) => record === undefined || record === inspected.index);
-    this.#fields = fields;
+    const beyond = fields.filter(({ name }) => name === 'headerKeyLength')[HEADERS_MAX];
+    this.#fields = beyond ? fields.slice(0, fields.indexOf(beyond)) : fields;
     this.#mark(
       Math.max(
         0,

@@ -12,6 +12,7 @@ import { glossary } from '../glossary.js';
 import { guardComposition, Screen } from '../screen.js';
 import { addressOf } from '../screens.js';
 import { Unanswered } from '../unanswered.js';
+import { HEADERS_MAX } from './headers.js';
 
 const ACKS = [-1, 1, 0] as const;
 
@@ -275,12 +276,12 @@ export class ProduceForm extends Screen {
   }
 }
 
-/** What can be typed of a record; undefined: some of it is no text, or a header without a value. */
+/** What can be typed of a record; undefined: some of it is no text, a header has no value, or there are too many. */
 function textsOf({ key, value, headers }: StoredRecord) {
   const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
   const textOf = (bytes: Uint8Array | null) => bytes && decoder.decode(bytes);
   try {
-    if (headers.some(([, content]) => content === null)) return undefined;
+    if (headers.length > HEADERS_MAX || headers.some(([, content]) => content === null)) return undefined;
     const texts = headers.map(([name, content]): [string, string] => [name, textOf(content)!]);
     return { key: textOf(key), value: textOf(value), headers: texts };
   } catch {

@@ -20,6 +20,7 @@ import type { Topic } from '../../../public/types.js';
 import { content, failureWords, shownText } from '../fragments.js';
 import { rolling } from '../rolling.js';
 import { guardComposition, Screen } from '../screen.js';
+import { HEADERS_IN_CELL_MAX, moreHeaders } from './headers.js';
 import { leaderless, leadership } from './leaders.js';
 import { Rows } from './rows.js';
 
@@ -250,9 +251,10 @@ export class RecordTable extends Screen {
     return html`<td role="gridcell" class="content" data-name=${text('record.key')}>${content(record.key, CELL_MAX)}</td>
       <td role="gridcell" class="content value">${content(record.value, CELL_MAX)}</td>
       <td role="gridcell" class="content">
-        ${record.headers.map(
-          ([name, value], at) => html`${at > 0 ? ', ' : nothing}${shownText(name, 40)}=${content(value, 40)}`,
-        )}
+        ${record.headers
+          .slice(0, HEADERS_IN_CELL_MAX)
+          .map(([name, value], at) => html`${at > 0 ? ', ' : nothing}${shownText(name, 40)}=${content(value, 40)}`)}
+        ${moreHeaders(record.headers, HEADERS_IN_CELL_MAX)}
       </td>`;
   }
 
@@ -312,11 +314,18 @@ export class RecordTable extends Screen {
     } catch (error) {
       if (stop.signal.aborted) return;
       this.#failure = failureOf(error);
-      // The log's start has overtaken the reader: what is left is read from there.
-      if (this.#failure.code === 'OFFSET_OUT_OF_RANGE' && this.#from === 'newest') return void this.#read();
+      if (this.#failure.code === 'OFFSET_OUT_OF_RANGE' && this.#from === 'newest') return void this.#catchUp(stop);
       this.#isReading = false;
       this.requestUpdate();
     }
+  }
+
+  /** The log's start has overtaken the reader. A hidden page would not hear by itself where it is now, and ask on without a pause. */
+  async #catchUp({ signal }: AbortController): Promise<void> {
+    this.#failure = undefined;
+    await this.session.live.lookAtTopics().catch(() => {});
+    await this.updateComplete;
+    if (!signal.aborted) void this.#read();
   }
 
   #onRecords = (more: ReadRecord[], seen: number) => {

@@ -7,6 +7,7 @@ import { markerOf } from '../../marker.js';
 import type { ReadRecord } from '../../reader.js';
 import { content, shownText } from '../fragments.js';
 import { Screen } from '../screen.js';
+import { HEADERS_MAX, moreHeaders } from './headers.js';
 
 /** More than a screen of text. The rest of it is among the bytes. */
 const CONTENT_MAX = 4_000;
@@ -55,12 +56,13 @@ export class RecordView extends Screen {
       }
       <dt>${text('record.value')}</dt>
       <dd class="content">${content(value, CONTENT_MAX)}</dd>
-      ${headers.map(
+      ${headers.slice(0, HEADERS_MAX).map(
         ([name, value]) =>
           html`<dt>${text('record.header')} <span class="content">${shownText(name, 200)}</span></dt>
             <dd class="content">${content(value, CONTENT_MAX)}</dd>`,
       )}
-    </dl>`;
+    </dl>
+    ${moreHeaders(headers, HEADERS_MAX)}`;
   }
 
   #onToggle = (event: Event) => {
