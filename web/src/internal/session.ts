@@ -56,6 +56,8 @@ export class Session extends Changing {
   /** Raised at each start and each deliberate end, so that what an older cluster still says is not believed. */
   #turn = 0;
   #hasRestarted = false;
+  /** With the name of the cluster that ran last: whoever has opened a copy stays with that until it is deleted. */
+  #options: ClusterOptions;
   /** The selected topic was made just now, and no list has it yet. */
   #isAwaited = false;
   /** The topic to select once the cluster runs, and what is sought in it. */
@@ -68,6 +70,7 @@ export class Session extends Changing {
     readonly options: ClusterOptions = {},
   ) {
     super();
+    this.#options = options;
     this.ready = new Promise(answered => (this.#answered = answered));
     this.live.watch(() => this.#keepSelection());
   }
@@ -96,7 +99,7 @@ export class Session extends Changing {
   }
 
   async start(open: ClusterOptions['open'] = 'exclusive'): Promise<void> {
-    await this.#begin(onRecovery => this.door.start({ ...this.options, open, onRecovery }));
+    await this.#begin(onRecovery => this.door.start({ ...this.#options, open, onRecovery }));
   }
 
   select(topic: string | undefined, record?: RecordPlace): void {
@@ -138,16 +141,20 @@ export class Session extends Changing {
 
   /** Throws away every topic and starts an empty cluster of the same name. */
   async reset(): Promise<void> {
-    await this.delete();
+    await this.#remove();
     if (this.life.at === 'deleted') await this.start();
   }
 
   async delete(): Promise<void> {
-    const name = this.cluster?.name ?? this.options.name;
+    await this.#remove();
+    if (this.life.at === 'deleted') this.#options = this.options;
+  }
+
+  async #remove(): Promise<void> {
     try {
       await this.#end();
       // What is stored under its name is another cluster's.
-      if (this.options.storage !== 'memory') await this.door.delete(name);
+      if (this.options.storage !== 'memory') await this.door.delete(this.#options.name);
       this.#wanted = undefined;
       this.select(undefined);
       this.#enter({ at: 'deleted' });
@@ -177,11 +184,10 @@ export class Session extends Changing {
     // The engine would refuse it too, but only after what is in memory has ended.
     if (this.options.storage === 'memory') return this.notices.failed({ code: 'no-storage' });
     this.#work({ kind: 'import', done: 0, total: file.size });
-    const { name = this.options.name, clusterId } = this.cluster ?? {};
-    const options = { ...this.options, ...(name ? { name } : {}) };
+    const clusterId = this.cluster?.clusterId;
     const replaceBy = async (by: Blob) => {
       await this.#end();
-      await this.#begin(onRecovery => this.door.import(by, { ...options, replace: true, onRecovery }));
+      await this.#begin(onRecovery => this.door.import(by, { ...this.#options, replace: true, onRecovery }));
     };
     try {
       // That a file has no room, or holds logs that do not open, shows only once the cluster has made way for it.
@@ -190,7 +196,7 @@ export class Session extends Changing {
       if (this.life.at === 'running') return this.notices.say('notice.imported');
       if (this.life.at !== 'failed') return;
       this.notices.failed(this.life.failure);
-      await this.#begin(onRecovery => this.door.start({ ...options, open: 'exclusive', onRecovery }));
+      await this.start();
       if (before && this.cluster?.clusterId !== clusterId) await replaceBy(before);
     } finally {
       this.#work(undefined);
@@ -216,8 +222,13 @@ export class Session extends Changing {
         if (turn === this.#turn && this.life.at === 'starting') this.#enter({ at: 'starting', done, total });
       });
       // "Running" means that a broker answered, not that a worker was loaded.
-      const topics = await cluster.topics();
+      const topics = await cluster.topics().catch(async (error: unknown) => {
+        // The next start needs its lock.
+        await cluster.stop();
+        throw error;
+      });
       if (turn !== this.#turn) return void cluster.stop();
+      this.#options = { ...this.options, name: cluster.name };
       this.#enter({ at: 'running', cluster });
       this.live.follow(cluster, topics);
       this.#selectWanted();
@@ -238,7 +249,7 @@ export class Session extends Changing {
     if (ended.reason === 'panicked' && !this.#hasRestarted) {
       this.#hasRestarted = true;
       this.notices.crashed(ended);
-      void this.start();
+      void this.start(cluster.mode === 'read-only' ? 'read-only' : 'exclusive');
       return;
     }
     this.#turn++;

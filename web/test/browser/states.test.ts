@@ -51,6 +51,8 @@ describe('a second tab', () => {
     await tab.show('messages');
     expect(await tab.look('return root.querySelector(".produce form") === null')).toBe(true);
     expect(await tab.look('return root.querySelector(".switch").disabled')).toBe(true);
+    await tab.show('storage');
+    await tab.has('button:disabled', 'Import');
   });
 });
 

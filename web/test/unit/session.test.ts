@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { Session } from '../../src/internal/session.js';
-import { FakeDoor, FakeError } from '../fake.js';
+import { FakeCluster, FakeDoor, FakeError } from '../fake.js';
 
 const sessions: Session[] = [];
 async function started(door = new FakeDoor()): Promise<{ session: Session; door: FakeDoor }> {
@@ -32,6 +32,19 @@ describe('a second tab', () => {
     expect(session.canWrite).toBe(true);
   });
 
+  test('stays with its copy over a reset and a crash, until that is deleted', async () => {
+    const { session, door } = await started();
+    await session.start('copy');
+    await session.reset();
+    door.started[2]!.cluster.end({ reason: 'panicked' });
+    await vi.waitFor(() => expect(session.cluster).toBe(door.started[3]?.cluster ?? null));
+    await session.delete();
+    await session.start();
+    const copy = 'default-copy-1';
+    expect(door.started.map(({ cluster }) => cluster.name)).toEqual(['default', copy, copy, copy, 'default']);
+    expect(door.deleted).toEqual([copy, copy]);
+  });
+
   test('or look without writing', async () => {
     const door = new FakeDoor();
     door.refusals.push(new FakeError('in-use'));
@@ -47,6 +60,14 @@ test('a start that fails says why', async () => {
   door.refusals.push(new FakeError('no-storage', 'private window'));
   const { session } = await started(door);
   expect(session.life).toEqual({ at: 'failed', failure: { code: 'no-storage', detail: 'private window' } });
+});
+
+test('a cluster that starts and does not answer is not left to hold its lock', async () => {
+  const cluster = new FakeCluster();
+  vi.spyOn(cluster, 'topics').mockRejectedValue(new FakeError('REQUEST_TIMED_OUT'));
+  const stop = vi.spyOn(cluster, 'stop');
+  const { session } = await started(Object.assign(new FakeDoor(), { start: async () => cluster }));
+  expect([session.life.at, stop.mock.calls.length]).toEqual(['failed', 1]);
 });
 
 describe('a worker that dies', () => {

@@ -40,7 +40,7 @@ export class StoragePanel extends Screen {
           <button class="small" ?disabled=${this.session.job !== undefined} @click=${this.#export}>
             ${text('storage.export')}
           </button>
-          <button class="small" ?disabled=${this.session.job !== undefined} @click=${this.#pick}>
+          <button class="small" ?disabled=${this.session.job !== undefined || !this.session.canWrite} @click=${this.#pick}>
             ${text('storage.import')}
           </button>
           <input type="file" id="import-file" accept=".tar,application/x-tar" hidden @change=${this.#onFile} />
