@@ -279,6 +279,9 @@ impl Consumer {
                 if let Some(matching) = self.matching.as_mut().filter(|_| errand == Errand::AllTopics) {
                     matching.on_told(&told);
                 }
+                if errand == Errand::AllTopics {
+                    self.topics.forget_all_but(&told, self.partitions.keys());
+                }
                 self.topics.on_told(now, told);
                 return !self.lacks_led_topics() && !self.topics.is_wanted(now, Duration::MAX, self.partitions.keys());
             }

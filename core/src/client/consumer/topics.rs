@@ -3,7 +3,12 @@
 use std::{sync::Arc, time::Duration};
 
 use super::partition::NamedPartition;
-use crate::{client::reply::ClusterMetadata, ids::*, sorted::SortedMap, time::Instant};
+use crate::{
+    client::reply::ClusterMetadata,
+    ids::*,
+    sorted::{SortedMap, SortedSet},
+    time::Instant,
+};
 
 /// Answers in a row that name an earlier leader, after which they are believed: about half a minute of fetches in vain. A cluster that has
 /// lost the end of its metadata does go back, as under `relaxed` commits with the power.
@@ -58,6 +63,13 @@ impl Topics {
             let known = Known { id: topic.id, leaders, contradictions };
             self.topics.insert(topic.name.into(), known);
         }
+    }
+
+    /// An answer about all topics says of a deleted one nothing at all. Those that are `read` stay until they are given up.
+    pub fn forget_all_but<'a>(&mut self, told: &'a ClusterMetadata, read: impl Iterator<Item = &'a NamedPartition>) {
+        let kept: SortedSet<&str> =
+            told.topics.iter().map(|topic| &*topic.name).chain(read.map(|of| &*of.topic)).collect();
+        self.topics.retain(|name, _| kept.contains(&**name));
     }
 
     /// Of a topic that a coordinator names by its id.

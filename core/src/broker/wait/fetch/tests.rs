@@ -7,6 +7,7 @@ use super::*;
 use crate::{
     broker::tests::{Asked, TestBroker, batch},
     effect::Outcome,
+    replica::{Peers, Placement},
     wire::Api,
 };
 
@@ -139,6 +140,30 @@ fn who_waits_for_many_bytes_hears_of_an_error_at_once() {
         topics.touch(id);
     });
     assert_eq!(told(&look_again(&mut broker).1.unwrap()), (ErrorCode::OffsetOutOfRange.code(), false, 0));
+}
+
+/// P2: compaction may have made one batch of what lies on both sides of it.
+#[test]
+fn who_finds_only_a_batch_across_the_watermark_waits_and_loads_it_once() {
+    let mut broker = TestBroker::cold();
+    let topic = broker.with_topic("one", 1, &[("flush.messages", "1")]);
+    broker.append(topic, 0, &[1, 2]);
+    broker.turn(|topics, turn| {
+        let (id, me) = (TopicPartition { topic, partition: 0 }, topics.catalog.broker);
+        let (active, lag_max, fetch_bytes_max, throttle) = Default::default();
+        let peers = Peers { me, active, lag_max, fetch_bytes_max, throttle };
+        let replicas = vec![me, BrokerId(9)];
+        let placement =
+            Placement { leader: Some(me), leader_epoch: 9, partition_epoch: 0, in_sync: replicas.clone(), replicas };
+        topics.dir.note_high_watermark(id, 1);
+        let partition = topics.partitions.get_mut(id).unwrap();
+        partition.withhold(&topics.dir);
+        partition.follow(turn, &topics.dir, &peers.into(), &placement);
+    });
+    assert!(fetch(&mut broker, 0).is_parked());
+    assert_eq!(broker.loads(), 1);
+    assert!(broker.load().is_empty());
+    assert_eq!((broker.loads(), broker.turn_with_waits(|_, waits, _| waits.fetch.parked.len())), (0, 1));
 }
 
 #[test]

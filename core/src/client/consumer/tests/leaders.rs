@@ -101,3 +101,14 @@ fn what_one_leader_has_confirmed_says_nothing_of_the_next() {
     stage.consumer.on_reply(stage.now.monotonic, errand, Ok(Reply::OffsetForLeaderEpoch(Some((3, 2)))));
     assert_eq!([(); 3].map(|()| stage.values()).concat(), ["B", "C"]);
 }
+
+#[test]
+fn a_topic_that_is_not_among_all_any_more_is_forgotten_unless_it_is_read() {
+    for (read, partitions) in [(vec![of(0)], 2), (Vec::new(), 0)] {
+        let mut stage = of_two_brokers();
+        stage.run();
+        stage.consumer.assign(stage.now.monotonic, read);
+        stage.consumer.on_reply(stage.now.monotonic, Errand::AllTopics, Ok(Reply::Metadata(Default::default())));
+        assert_eq!(stage.consumer.topics.partitions("t"), partitions);
+    }
+}
