@@ -18,7 +18,8 @@ mod serve;
 mod transport;
 
 use std::{
-    fmt, io,
+    fmt,
+    io::{self, Write},
     net::{Ipv4Addr, SocketAddr, TcpListener},
     ops::ControlFlow,
     path::PathBuf,
@@ -278,10 +279,11 @@ fn attend(
     mut on_recovery: OnRecovery,
 ) -> impl FnMut(NodeAnswer) -> ControlFlow<()> {
     let mut on_ready = Some(on_ready);
-    let mut tell = move |result| {
-        if let Some(on_ready) = on_ready.take() {
-            on_ready(result);
-        }
+    let mut tell = move |result| match (on_ready.take(), result) {
+        (Some(on_ready), result) => on_ready(result),
+        // Of one that has served, its owner hears only that it has ended.
+        (None, Err(why)) => _ = writeln!(io::stderr(), "{why}"),
+        (None, Ok(())) => {}
     };
     move |answer| match answer {
         NodeAnswer::Ready => {

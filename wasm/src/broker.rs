@@ -81,7 +81,7 @@ pub struct Broker {
     listening: RefCell<Vec<AbortHandle>>,
     ready: Shared<oneshot::Receiver<Result<(), Fatal>>>,
     ended: Shared<oneshot::Receiver<()>>,
-    offline: Shared<oneshot::Receiver<StorageErrorKind>>,
+    offline: Shared<oneshot::Receiver<Result<StorageErrorKind, Fatal>>>,
 }
 
 /// Told of bytes read of bytes to read.
@@ -92,7 +92,8 @@ struct Watch {
     opened: Option<oneshot::Sender<Result<(), Fatal>>>,
     /// Clients are served.
     ready: Option<oneshot::Sender<Result<(), Fatal>>>,
-    offline: Option<oneshot::Sender<StorageErrorKind>>,
+    /// Its log dir is offline, or it cannot go on at all.
+    offline: Option<oneshot::Sender<Result<StorageErrorKind, Fatal>>>,
     on_recovery: OnRecovery,
 }
 
@@ -105,7 +106,7 @@ impl Observer<SharedNode> for Watch {
         let Some(topics) = node.topics() else { return };
         tell(&mut self.opened, Ok(()));
         if let DirState::Offline(why) = topics.dir.state() {
-            tell(&mut self.offline, why);
+            tell(&mut self.offline, Ok(why));
         }
     }
 
@@ -116,7 +117,8 @@ impl Observer<SharedNode> for Watch {
             NodeAnswer::Stopped => return ControlFlow::Break(()),
             NodeAnswer::CannotOpen(why) => {
                 tell(&mut self.opened, Err(why.clone()));
-                tell(&mut self.ready, Err(why));
+                tell(&mut self.ready, Err(why.clone()));
+                tell(&mut self.offline, Err(why));
                 return ControlFlow::Break(());
             }
         }
@@ -214,8 +216,8 @@ impl Broker {
     async fn ready(&self) -> Result<(), Refusal> {
         let ready = match select(pin!(self.ready.clone()), pin!(self.offline())).await {
             Either::Left((ready, _)) => ready,
-            Either::Right((None, ready)) => ready.await,
-            Either::Right((Some(why), _)) => {
+            Either::Right((Ok(None) | Err(_), ready)) => ready.await,
+            Either::Right((Ok(Some(why)), _)) => {
                 let detail = format!("the log dir of broker {} is offline ({})", self.id, word(why));
                 return Err(Refusal::kafka(ErrorCode::KafkaStorageError, Some(detail)));
             }
@@ -227,9 +229,12 @@ impl Broker {
         Ok(())
     }
 
-    /// Waits until the log dir is offline. `None`: the broker ended before.
-    async fn offline(&self) -> Option<StorageErrorKind> {
-        self.offline.clone().await.ok()
+    /// Waits until the log dir is offline. `None`: the broker was ended before.
+    ///
+    /// # Errors
+    /// Why it ended by itself.
+    async fn offline(&self) -> Result<Option<StorageErrorKind>, Fatal> {
+        self.offline.clone().await.ok().transpose()
     }
 
     /// A clean shutdown: everything is synced, the clean marker written, every connection closed. `how`: whether others are

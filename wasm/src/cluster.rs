@@ -132,7 +132,7 @@ impl Cluster {
         });
         let seats = together::all(starting).await;
         check_enough(&seats)?;
-        home.cluster_id = seats.iter().find_map(|seat| seat.cluster_id()).ok_or_else(Refusal::closed)?;
+        home.cluster_id = seats.iter().find_map(|seat| seat.cluster_id()).unwrap_or(home.cluster_id);
         let client = PageClient::start(&home.world, seats.iter().map(|seat| client_address(seat.id)).collect());
         let is_stored = lock.is_some();
         let inner = Inner {
@@ -150,8 +150,9 @@ impl Cluster {
             links: RefCell::default(),
         };
         let cluster = Self(Rc::new(inner));
-        together::all(seats.iter().map(|seat| cluster.serve(seat))).await;
-        check_enough(&seats)?;
+        // After each, since the last one would wait for a quorum for ever.
+        let serving = seats.iter().map(async |seat| cluster.serve(seat).await.or_else(|_| check_enough(&seats)));
+        together::try_all(serving).await.inspect_err(|_| cluster.kill())?;
         together::all(seats.iter().map(|seat| seat.ask(Question::Settled))).await;
         // Last, since the brokers need room to start; and before anybody may write, who could take it.
         if let Some(reserve) = &cluster.0.reserve {
@@ -208,12 +209,16 @@ impl Cluster {
         Ok((&self.0.home.world, seats.iter().map(|seat| client_address(seat.id)).collect()))
     }
 
-    /// Raw bytes to that broker, as any client sends them; where none is named, each time to the next one that runs.
+    /// Raw bytes to that broker, as any client sends them; where none is named, each time to the next one that runs, and to a
+    /// paused one only where there is no other.
     pub async fn connect(&self, broker: Option<i32>) -> Result<Wire, Refusal> {
-        let seats = self.0.seats()?;
+        let mut seats = self.0.seats()?;
         if let Some(id) = broker {
             let wire = self.0.home.world.router.dial(&client_address(BrokerId(id))).await;
             return wire.ok_or_else(|| Refusal::new("closed", format!("nobody listens at broker {id}")));
+        }
+        if seats.iter().any(|seat| seat.is_awake()) {
+            seats.retain(|seat| seat.is_awake());
         }
         let first = self.0.next_seat.replace(self.0.next_seat.get().wrapping_add(1));
         for index in 0..seats.len() {

@@ -60,7 +60,7 @@ pub enum Question {
     Ready,
     /// Answered once readers find all that was acknowledged, as far as it leads and knows leaders, or soon without it.
     Settled,
-    /// Answered once its log dir is offline, with the reason; with nothing if it ends before.
+    /// Answered once its log dir is offline, with the reason; with nothing if it is ended before. Refused if it ends by itself.
     Offline,
     /// A clean shutdown, answered once it is over. `with_all`: others are not to lead first what it leads.
     Stop {
@@ -178,7 +178,7 @@ impl Broker {
                 Question::Committed => to_js(&Committed::of(&broker.look())),
                 Question::Ready => broker.ready().await.map(|()| JsValue::UNDEFINED)?,
                 Question::Settled => broker.settled().await.into(),
-                Question::Offline => broker.offline().await.map_or(JsValue::UNDEFINED, |why| word(why).into()),
+                Question::Offline => broker.offline().await?.map_or(JsValue::UNDEFINED, |why| word(why).into()),
                 Question::Stop { with_all } => {
                     let how = if with_all { NodeCall::StopWithAll } else { NodeCall::Stop };
                     broker.stop(how).await;

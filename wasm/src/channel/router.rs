@@ -21,10 +21,8 @@ use serde::{Deserialize, Serialize};
 use wasm_bindgen::{JsCast, JsValue, prelude::Closure};
 use web_sys::{MessageChannel, MessageEvent, MessagePort};
 
-use super::{Wire, line::Lines};
+use super::{CONNECTIONS_MAX, Wire, line::Lines};
 
-/// Connections that are dialled and not taken yet, per address.
-const BACKLOG: usize = 128;
 /// No host's name: where those are asked for that this instance does not know.
 const ELSEWHERE: &str = "";
 
@@ -108,7 +106,7 @@ impl Router {
 
     /// In the place of whoever listened there before.
     pub fn listen(&self, address: Address) -> Incoming {
-        let (sender, receiver) = mpsc::channel(BACKLOG);
+        let (sender, receiver) = mpsc::channel(CONNECTIONS_MAX);
         self.shared.listeners.borrow_mut().insert(address, sender);
         Incoming(receiver)
     }
@@ -197,7 +195,9 @@ struct NotHere;
 
 impl Shared {
     fn connect(&self, from: &str, address: &Address) -> Result<Option<Wire>, NotHere> {
-        let Some(mut listener) = self.listeners.borrow().get(address).cloned() else { return Err(NotHere) };
+        // Not a clone of the sender, which would bring a place of its own.
+        let mut listeners = self.listeners.borrow_mut();
+        let listener = listeners.get_mut(address).ok_or(NotHere)?;
         let (near, far) = Wire::pair(from, &address.host);
         Ok(listener.try_send(far).is_ok().then_some(near))
     }

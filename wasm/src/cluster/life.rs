@@ -131,7 +131,12 @@ impl Cluster {
     pub(super) async fn serve(&self, seat: &Rc<Seat>) -> Result<(), Refusal> {
         let offline = seat.ask(Question::Offline);
         watch(Rc::downgrade(&self.0), Rc::downgrade(seat), offline);
-        seat.ask(Question::Ready).await.map(|_| ())
+        let Err(why) = seat.ask(Question::Ready).await else { return Ok(()) };
+        if is_fatal(&why) {
+            seat.fail(why.clone());
+        }
+        // Where `watch` has heard it first, all that is heard here is that its Worker was ended.
+        Err(seat.trouble.borrow().clone().unwrap_or(why))
     }
 
     fn check_wanted(&self, seat: &Seat) -> Result<(), Refusal> {
@@ -175,6 +180,11 @@ impl Inner {
     }
 }
 
+/// It cannot go on with what its log dir holds, and the next one would find the same.
+fn is_fatal(why: &Refusal) -> bool {
+    why.code == "cannot-open"
+}
+
 /// Starts a broker again once its log dir is offline, or its Worker has stopped at a bug; once, and not if that was tried a
 /// moment ago.
 fn watch(inner: Weak<Inner>, seat: Weak<Seat>, offline: impl Future<Output = Told> + 'static) {
@@ -188,11 +198,9 @@ fn watch(inner: Weak<Inner>, seat: Weak<Seat>, offline: impl Future<Output = Tol
         match told {
             Ok(why) if why.is_undefined() => return,
             Ok(_) => {}
+            Err(why) if is_fatal(&why) => return seat.fail(why),
             // Its Worker is gone, which nothing else here would know.
-            Err(why) => {
-                seat.end();
-                seat.trouble.replace(Some(why));
-            }
+            Err(why) => seat.fail(why),
         }
         if inner.home.world.clock.millis() - seat.started.get() > AGAIN
             && let Some(starting) = seat.starting.try_lock()

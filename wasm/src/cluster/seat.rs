@@ -16,7 +16,7 @@ pub struct Seat {
     pub id: BrokerId,
     /// The one that runs, or the last one that did.
     process: RefCell<Option<Process>>,
-    /// What kept the last one from starting, or from starting again.
+    /// What kept the last one from starting, from going on, or from starting again.
     pub trouble: RefCell<Option<Refusal>>,
     /// Its last order was to end. A start that is under way comes to nothing.
     pub is_dismissed: Cell<bool>,
@@ -105,6 +105,12 @@ impl Seat {
         if let Some(process) = &*self.process.borrow() {
             process.end();
         }
+    }
+
+    /// Its broker has ended without being told to.
+    pub fn fail(&self, why: Refusal) {
+        self.end();
+        self.trouble.replace(Some(why));
     }
 
     /// What the next broker here has to find in storage. One that has stopped, or was ended with its Worker, took what it knew

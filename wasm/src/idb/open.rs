@@ -67,7 +67,10 @@ impl Database {
         });
         request.set_onupgradeneeded(Some(upgrade.as_ref().unchecked_ref()));
         let ended = ended(&request).await;
-        request.set_onupgradeneeded(None);
+        match &ended {
+            Err(why) if why.kind == StorageErrorKind::TimedOut => call_off(&request),
+            _ => request.set_onupgradeneeded(None),
+        }
         let database = ended.map_err(|error| match error.kind {
             StorageErrorKind::Aborted if !may_create => missing(name),
             _ => later_version_in_words(name, error),
@@ -177,26 +180,31 @@ async fn ended(request: &IdbOpenDbRequest) -> Result<JsValue, StorageError> {
             Err(storage_error(Outcome::Definite, &why))
         }
         // The platform goes on waiting for the other tab, so that it may still be done later.
-        Either::Right(_) => {
-            close_late(request);
-            Err(StorageError {
-                outcome: Outcome::Unknown,
-                kind: StorageErrorKind::TimedOut,
-                detail: "the database is open in another tab".to_owned(),
-            })
-        }
+        Either::Right(_) => Err(StorageError {
+            outcome: Outcome::Unknown,
+            kind: StorageErrorKind::TimedOut,
+            detail: "the database is open in another tab".to_owned(),
+        }),
     }
 }
 
-/// A database that opens when nobody waits for it any more would be held by nobody, and keep everybody else out.
-fn close_late(request: &IdbOpenDbRequest) {
+/// A database that opens when nobody waits for it any more would be held by nobody, and keep everybody else out. One that is
+/// made then would be without its stores for good.
+fn call_off(request: &IdbOpenDbRequest) {
     let opened = request.clone();
-    let close = Closure::once_into_js(move || {
-        if let Some(database) = opened.result().ok().and_then(|result| result.dyn_into::<IdbDatabase>().ok()) {
+    let undo = Closure::<dyn FnMut(Event)>::new(move |event: Event| {
+        // The error that follows the abort is not for the page's own handler.
+        event.prevent_default();
+        if let Some(making) = opened.transaction() {
+            let _ = making.abort();
+        } else if let Some(database) = opened.result().ok().and_then(|result| result.dyn_into::<IdbDatabase>().ok()) {
             database.close();
         }
     });
-    request.set_onsuccess(Some(close.unchecked_ref()));
+    let undo = undo.into_js_value();
+    request.set_onupgradeneeded(Some(undo.unchecked_ref()));
+    request.set_onsuccess(Some(undo.unchecked_ref()));
+    request.set_onerror(Some(undo.unchecked_ref()));
 }
 
 fn missing(name: &str) -> StorageError {

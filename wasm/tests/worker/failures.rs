@@ -121,6 +121,18 @@ async fn a_transaction_that_does_not_end_is_unknown_and_closes_the_database() {
     assert!(matches!(&held(&again, "log").await[..], b"kept" | b"kept perhaps"));
 }
 
+/// I7: both requests wait for a tab that does not let go, and are carried out when nobody waits for them any more.
+#[wasm_bindgen_test]
+async fn an_opening_that_was_given_up_makes_no_database() {
+    fresh("late").await.close();
+    hold_in_haste("late").await;
+    let told = [IdbStorage::delete("late").await, IdbStorage::is_there("late").await.map(drop)];
+    let_go();
+    assert_eq!(told.map(|told| told.unwrap_err().kind), [StorageErrorKind::TimedOut; 2]);
+    assert!(!IdbStorage::is_there("late").await.unwrap());
+    IdbStorage::open("late", Durability::Relaxed).await.unwrap();
+}
+
 /// I7: another tab deletes the cluster while it is open here.
 #[wasm_bindgen_test]
 async fn a_database_deleted_elsewhere_is_let_go() {

@@ -320,6 +320,6 @@ fn a_member_does_not_begin_with_what_is_damaged_or_anothers() {
     let mut shorter = server.disk.clone();
     let log = file_with(".log");
     let len = shorter.len(&log).unwrap() / 2;
-    shorter.commit(vec![WriteOp::Truncate { file: log, len }], true).unwrap();
-    assert_eq!(refused(shorter, &server.options), "__cluster_metadata-0");
+    shorter.commit(vec![WriteOp::Truncate { file: log.clone(), len }], true).unwrap();
+    assert_eq!(refused(shorter, &server.options), *log);
 }

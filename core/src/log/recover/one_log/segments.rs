@@ -184,7 +184,7 @@ impl LogRecovery {
                 self.enter_scan(Segment::new(&self.dir, base, self.now), scan.len(), 0);
                 Ok(())
             }
-            Scanned::Damaged(why) => Err(self.fatal(format!("{}: {why}", scan.segment.log_file()))),
+            Scanned::Damaged(why) => Err(Fatal::new(scan.segment.log_file(), why)),
             Scanned::End { cut } => self.on_segment_end(scan, cut),
         }
     }

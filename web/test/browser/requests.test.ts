@@ -1,0 +1,76 @@
+/** What the page says of requests is so, whatever happened before somebody looked. */
+
+import { afterEach, describe, expect, test } from 'vitest';
+import { BROWSERS } from './drive/browsers.js';
+import { PAGE } from './drive/built.js';
+import { oneTab } from './drive/site.js';
+import type { Tab } from './drive/tab.js';
+
+describe.each(BROWSERS)('in %s', (_, startBrowser) => {
+  let tab: Tab;
+
+  oneTab(PAGE, startBrowser, async (opened, { origin }) => {
+    tab = opened;
+    await tab.driver.resize(1280, 900);
+    await tab.open(`${origin}/#live/request-path`);
+    await tab.look(`await (await ottla.ready).createTopic({ name: 't', partitions: 3 })`);
+  });
+  afterEach(() => expect(tab.errors).toEqual([]));
+
+  /** An ApiVersions of version 0, which no client of the page sends. */
+  const greet = (broker?: number) =>
+    tab.look(`const connection = await ottla.cluster.connect(${broker});
+      connection.send(Uint8Array.of(0, 0, 0, 10, 0, 18, 0, 0, 0, 0, 0, 1, 0, 0));
+      await connection[Symbol.asyncIterator]().next();
+      connection.close();`);
+
+  test('one with acks=0 is done though it is never answered', async () => {
+    await tab.look(`await ottla.cluster.produce({ topic: 't', partition: 0, acks: 0, records: [{ value: 'a' }] })`);
+    await tab.has('.requests td', 'no answer');
+  });
+
+  test('who comes late to the metrics does not have followers counted as consumers', async () => {
+    const now = (metric: string) =>
+      `[...root.querySelectorAll('[aria-labelledby="metric-${metric}"] .metric-now strong')].map(e => Number(e.textContent))`;
+    await tab.show('metrics');
+    await tab.until('followers that fetch', `return ${now('followerFetches')}.filter(rate => rate > 0).length === 3`);
+    expect(await tab.look(`return ${now('consumerFetches')}`)).toEqual([0, 0, 0]);
+  });
+
+  test('those of a broker that has started again stand in the order in which they came', async () => {
+    await tab.show('request-path');
+    await tab.look('await ottla.cluster.killBroker(2); await ottla.cluster.startBroker(2);');
+    for (const broker of [1, 2, 3]) await greet(broker);
+    const brokers = `[...root.querySelectorAll('.requests tbody th')].flatMap(e => /ApiVersions v0\\D+(\\d)/.exec(e.textContent)?.[1] ?? [])`;
+    await tab.until('the newest first', `return ${brokers}.join() === '3,2,1'`);
+    await tab.screenshot('requests-after-restart');
+  });
+
+  test('the list of topics does not ask for their configs with each record that comes', async () => {
+    await tab.show('topics');
+    await tab.has('.topics td', 'delete');
+    const { asked, seconds } = await tab.look<{ asked: number; seconds: number }>(`const { cluster } = ottla;
+      const DESCRIBE_CONFIGS = 32;
+      const next = {};
+      const count = async () => {
+        let asked = 0;
+        for (const broker of [1, 2, 3])
+          for (let trace; (trace = await cluster.trace(broker, next[broker])).events.length > 0; next[broker] = trace.next)
+            asked += trace.events.filter(event => Number(event.api_key) === DESCRIBE_CONFIGS).length;
+        return asked;
+      };
+      const began = performance.now();
+      await count();
+      for (let sent = 0; sent < 10; sent++) {
+        await cluster.produce({ topic: 't', partition: 0, records: [{ value: 'a' }] });
+        await new Promise(later => setTimeout(later, 200));
+      }
+      return { asked: await count(), seconds: (performance.now() - began) / 1000 };`);
+    expect(asked).toBeLessThan(2 + seconds / 5);
+  });
+
+  test('one for any broker does not go to a paused one', async () => {
+    await tab.look('await ottla.cluster.trouble(1, { isPaused: true })');
+    for (let asked = 0; asked < 3; asked++) await greet();
+  });
+});
