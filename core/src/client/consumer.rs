@@ -276,10 +276,8 @@ impl Consumer {
     fn on_answer(&mut self, now: Instant, errand: Errand, reply: Reply) -> bool {
         match (errand, reply) {
             (Errand::Topics | Errand::AllTopics, Reply::Metadata(told)) => {
-                if let Some(matching) = self.matching.as_mut().filter(|_| errand == Errand::AllTopics) {
-                    matching.on_told(&told);
-                }
                 if errand == Errand::AllTopics {
+                    self.matching.iter_mut().for_each(|matching| matching.on_told(&told));
                     self.topics.forget_all_but(&told, self.partitions.keys());
                 }
                 self.topics.on_told(now, told);

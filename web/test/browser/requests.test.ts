@@ -22,7 +22,9 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
     tab.look(`const connection = await ottla.cluster.connect(${broker});
       connection.send(Uint8Array.of(0, 0, 0, 10, 0, 18, 0, 0, 0, 0, 0, 1, 0, 0));
       await connection[Symbol.asyncIterator]().next();
-      connection.close();`);
+      connection.close();
+      // More than the clocks of two Workers differ by.
+      await new Promise(later => setTimeout(later, 50));`);
 
   test('one with acks=0 is done though it is never answered', async () => {
     await tab.look(`await ottla.cluster.produce({ topic: 't', partition: 0, acks: 0, records: [{ value: 'a' }] })`);
