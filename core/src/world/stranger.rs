@@ -2,9 +2,11 @@
 //!
 //! Nothing of it can take effect: what asks for a change is only sent in ways that no broker may believe.
 
+use std::ops::Range;
+
 use bytes::Bytes;
 
-use crate::{rng::Rng, wire::Api};
+use crate::{ids::TopicId, rng::Rng, wire::Api};
 
 /// Behind length, key and version.
 const HEAD_BYTES: usize = 8;
@@ -74,9 +76,18 @@ fn flipped(heard: &Bytes, rng: &mut Rng) -> Bytes {
         ) if bytes.len() > HEAD_BYTES => HEAD_BYTES..bytes.len(),
         _ => return noise(rng),
     };
+    let spared = quorum_epoch_in(heard).filter(|_| api == Some(Api::Fetch)).unwrap_or_default();
     for _ in 0..1 + rng.below(4) {
         let at = places.start + rng.below(places.len() as u64) as usize;
-        bytes[at] ^= 1 << rng.below(8);
+        bytes[at] ^= u8::from(!spared.contains(&at)) << rng.below(8);
     }
     bytes.into()
+}
+
+/// Of a Fetch of the metadata log. A later one in a voter's name is believed, as in a Vote: nobody proves who they are.
+fn quorum_epoch_in(fetch: &[u8]) -> Option<Range<usize>> {
+    let id = TopicId::METADATA.0;
+    // Behind the topic's id, the number of its partitions, and the index of the first.
+    let at = fetch.windows(id.len()).position(|found| found == id)? + id.len() + 1 + 4;
+    Some(at..at + 4)
 }
