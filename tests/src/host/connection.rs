@@ -87,8 +87,13 @@ impl Connection {
     }
 
     /// Hands in what the peer sends until either side ends it; a peer's end is handed in too.
-    pub(super) async fn read<Call>(&self, mut stream: OwnedReadHalf, mut inbox: InputSender<Call>) {
-        let (mut buffer, mut low_water) = (ReadBuffer::new(), LowWater::new());
+    pub(super) async fn read<Call>(
+        &self,
+        mut stream: OwnedReadHalf,
+        mut buffer: ReadBuffer,
+        mut inbox: InputSender<Call>,
+    ) {
+        let mut low_water = LowWater::new();
         while self.may_read().await {
             low_water.set(stream.as_ref(), buffer.awaited());
             let mut room = buffer.room();

@@ -2,6 +2,11 @@
 //!
 //! A long frame gets room for all of it as soon as its length is read, and is handed on in one piece: whoever splits the
 //! stream into frames copies none of it. Everything else is handed on as it comes.
+//!
+//! What is handed on pins the room that it was read into, for as long as a log keeps its batches in memory. So a long frame takes
+//! its room with it, and no short one is read into that. A batch among refused requests may still pin `READ_BYTES_MAX`.
+
+use std::{cell::Cell, rc::Rc};
 
 use bytes::{BufMut, Bytes, BytesMut, buf::Limit};
 
@@ -12,16 +17,45 @@ const READ_BYTES_MAX: usize = 256 * 1024;
 const REST_BYTES_MIN: usize = 32 * 1024;
 /// Longer frames are handed on as they come, so that a claim alone gets nobody more room than this.
 const FRAME_BYTES_MAX: usize = 2 * 1024 * 1024;
+/// Of the long frames under way on all connections of a machine, which does not see them and so cannot count them. More are handed
+/// on as they come.
+const WITHHELD_BYTES_MAX: usize = 32 * FRAME_BYTES_MAX;
 /// While more than this is missing of a long frame, a read of less is not worth it.
 const AWAITED_BYTES: usize = 256 * 1024;
 const LENGTH_BYTES: usize = size_of::<i32>();
+
+/// Bytes of long frames under way. Clones count together.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Withheld(Rc<Cell<usize>>);
+
+/// A long frame under way.
+#[derive(Debug)]
+struct LongFrame {
+    bytes: usize,
+    missing: usize,
+    counted_in: Withheld,
+}
+
+impl Withheld {
+    fn begin(&self, bytes: usize, missing: usize) -> Option<LongFrame> {
+        let all = Some(self.0.get() + bytes).filter(|all| *all <= WITHHELD_BYTES_MAX)?;
+        self.0.set(all);
+        Some(LongFrame { bytes, missing, counted_in: self.clone() })
+    }
+}
+
+impl Drop for LongFrame {
+    fn drop(&mut self) {
+        self.counted_in.0.update(|all| all - self.bytes);
+    }
+}
 
 #[derive(Debug)]
 pub(super) struct ReadBuffer {
     /// Of the long frame under way, as far as it has come.
     bytes: BytesMut,
-    /// What of that frame is missing.
-    rest: Option<usize>,
+    long: Option<LongFrame>,
+    withheld: Withheld,
     /// What the next read has room for while there is none.
     size: usize,
     /// The next frame's length, and how many of its bytes have come.
@@ -31,31 +65,43 @@ pub(super) struct ReadBuffer {
 }
 
 impl ReadBuffer {
-    pub fn new() -> Self {
-        Self { bytes: BytesMut::new(), rest: None, size: READ_BYTES_MIN, length: Default::default(), passing: 0 }
+    pub fn new(withheld: Withheld) -> Self {
+        Self {
+            bytes: BytesMut::new(),
+            long: None,
+            withheld,
+            size: READ_BYTES_MIN,
+            length: Default::default(),
+            passing: 0,
+        }
+    }
+
+    /// What is missing of the long frame under way.
+    fn rest(&self) -> Option<usize> {
+        self.long.as_ref().map(|long| long.missing)
     }
 
     /// With less than this there, nobody has to read.
     pub fn awaited(&self) -> i32 {
-        self.rest.filter(|rest| *rest >= AWAITED_BYTES).map_or(1, |_| AWAITED_BYTES as i32)
+        self.rest().filter(|rest| *rest >= AWAITED_BYTES).map_or(1, |_| AWAITED_BYTES as i32)
     }
 
     /// Where the next read goes, and no further.
     pub fn room(&mut self) -> Limit<&mut BytesMut> {
-        let free = self.bytes.capacity() - self.bytes.len();
+        let (rest, free) = (self.rest(), self.bytes.capacity() - self.bytes.len());
         // Takes the old room again where it was let go of.
-        if free < self.rest.unwrap_or(self.size / 4) {
-            self.bytes.reserve(self.rest.unwrap_or(self.size));
+        if free < rest.unwrap_or(self.size / 4) {
+            self.bytes.reserve(rest.unwrap_or(self.size));
         }
         let free = self.bytes.capacity() - self.bytes.len();
-        (&mut self.bytes).limit(self.rest.unwrap_or(free))
+        (&mut self.bytes).limit(rest.unwrap_or(free))
     }
 
     /// After a read of `read` bytes into a room of `room`: what can be handed on, which may be nothing.
     pub fn take(&mut self, read: usize, room: usize) -> Bytes {
-        if let Some(rest) = self.rest {
-            self.rest = (rest > read).then(|| rest - read);
-            return if self.rest.is_some() { Bytes::new() } else { self.take_rest() };
+        if let Some(long) = &mut self.long {
+            long.missing -= read;
+            return if long.missing > 0 { Bytes::new() } else { self.take_rest() };
         }
         if read == room {
             self.size = (self.size * 2).min(READ_BYTES_MAX);
@@ -66,9 +112,10 @@ impl ReadBuffer {
         self.bytes.split_to(end).freeze()
     }
 
-    /// The beginning of a frame whose end never came.
+    /// The long frame under way as far as it has come, with its room.
     pub fn take_rest(&mut self) -> Bytes {
-        self.bytes.split().freeze()
+        self.long = None;
+        std::mem::take(&mut self.bytes).freeze()
     }
 
     /// Bytes that were read up to where a long frame begins, if one does.
@@ -89,9 +136,12 @@ impl ReadBuffer {
             // No frame's length: what follows is for nobody, but whoever splits the stream has to see it.
             let frame = usize::try_from(i32::from_be_bytes(*length)).unwrap_or(usize::MAX);
             let missing = frame.saturating_sub(end - at);
-            if missing > REST_BYTES_MIN && frame <= FRAME_BYTES_MAX {
+            if missing > REST_BYTES_MIN
+                && frame <= FRAME_BYTES_MAX
+                && let Some(long) = self.withheld.begin(frame, missing)
+            {
                 // What is read behind its end is copied, should that be a long frame's beginning again.
-                (self.rest, self.size) = (Some(missing), READ_BYTES_MIN);
+                (self.long, self.size) = (Some(long), READ_BYTES_MIN);
                 return if new == LENGTH_BYTES { begin } else { at };
             }
             self.passing = frame;
@@ -108,7 +158,7 @@ mod tests {
 
     /// What is handed on of `stream`, of which each read brings at most so many bytes as `reads` say.
     fn handed_on(stream: &[u8], reads: impl IntoIterator<Item = usize>) -> Vec<Bytes> {
-        let (mut buffer, mut rest, mut pieces) = (ReadBuffer::new(), stream, Vec::new());
+        let (mut buffer, mut rest, mut pieces) = (ReadBuffer::new(Withheld::default()), stream, Vec::new());
         for read in reads {
             let mut room = buffer.room();
             let free = room.remaining_mut();
@@ -161,7 +211,7 @@ mod tests {
     #[test]
     fn nothing_short_is_held_back() {
         let stream = [frame(10), frame(20_000), b"xyz".to_vec()].concat();
-        let (mut buffer, mut handed_on) = (ReadBuffer::new(), 0);
+        let (mut buffer, mut handed_on) = (ReadBuffer::new(Withheld::default()), 0);
         for (at, byte) in stream.iter().enumerate() {
             let mut room = buffer.room();
             let free = room.remaining_mut();
@@ -171,16 +221,52 @@ mod tests {
         }
     }
 
+    /// Bytes that are handed on, and let go of, while all of `stream` is read.
+    fn read_into(buffer: &mut ReadBuffer, mut stream: &[u8]) -> usize {
+        let mut handed_on = 0;
+        while !stream.is_empty() {
+            let mut room = buffer.room();
+            let free = room.remaining_mut();
+            let (now, later) = stream.split_at(free.min(stream.len()));
+            room.put_slice(now);
+            stream = later;
+            handed_on += buffer.take(now.len(), free).len();
+        }
+        handed_on
+    }
+
+    #[test]
+    fn no_short_frame_is_read_into_the_room_of_a_long_one() {
+        let mut buffer = ReadBuffer::new(Withheld::default());
+        read_into(&mut buffer, &frame(2_000_000));
+        assert_eq!(buffer.room().remaining_mut(), READ_BYTES_MIN);
+    }
+
+    #[test]
+    fn connections_withhold_no_more_than_so_much_together() {
+        let (withheld, long) = (Withheld::default(), frame(FRAME_BYTES_MAX));
+        let begun = || {
+            let mut buffer = ReadBuffer::new(withheld.clone());
+            (read_into(&mut buffer, &long[..100]), buffer)
+        };
+        let mut all = Vec::from_iter((0..WITHHELD_BYTES_MAX / FRAME_BYTES_MAX).map(|_| begun()));
+        assert!(all.iter().all(|(handed_on, _)| *handed_on == 0));
+        assert_eq!(begun().0, 100);
+        // One comes to its end, and one's connection does.
+        assert_eq!(read_into(&mut all[0].1, &long[100..]), long.len());
+        all.pop();
+        assert_eq!([begun(), begun(), begun()].map(|(handed_on, _)| handed_on), [0, 0, 100]);
+    }
+
     #[test]
     fn a_claim_gets_no_room() {
-        let mut buffer = ReadBuffer::new();
         for length in [i32::MAX, -1, i32::MIN] {
+            let mut buffer = ReadBuffer::new(Withheld::default());
             let mut room = buffer.room();
             let free = room.remaining_mut();
             room.put_i32(length);
             assert_eq!(buffer.take(LENGTH_BYTES, free), length.to_be_bytes().as_slice(), "{length} is handed on");
             assert!(buffer.room().remaining_mut() <= READ_BYTES_MAX);
-            buffer = ReadBuffer::new();
         }
     }
 }

@@ -25,6 +25,7 @@ use super::{
     connection::Connection,
     line::Line,
     neighbours::{End, Neighbour, Neighbours, OpenDoor},
+    read_buffer::{ReadBuffer, Withheld},
 };
 use crate::descriptors::is_needed_for_files;
 
@@ -45,6 +46,7 @@ struct Connections<Call> {
     open: RefCell<BTreeMap<ConnectionId, Rc<dyn Line>>>,
     /// Written to since the last flush.
     written: RefCell<Vec<(ConnectionId, Rc<dyn Line>)>>,
+    withheld: Withheld,
     next: Cell<u64>,
 }
 
@@ -58,7 +60,7 @@ impl<Call: 'static> HostTransport<Call> {
     /// Within a `LocalSet`, whose tasks read and write.
     pub fn new(inbox: InputSender<Call>, neighbours: Neighbours) -> Self {
         let (open, written, next) = (RefCell::default(), RefCell::default(), Cell::new(1));
-        Self(Rc::new(Connections { inbox, neighbours, open, written, next }))
+        Self(Rc::new(Connections { inbox, neighbours, open, written, withheld: Withheld::default(), next }))
     }
 
     /// Takes connections for as long as it is polled.
@@ -102,8 +104,8 @@ impl<Call: 'static> HostTransport<Call> {
         let id = self.next_id();
         let (read_half, write_half) = stream.into_split();
         let connection = Rc::new(Connection::new(id, write_half));
-        let reader = connection.clone();
-        self.add(id, connection.clone(), first(id), async move |inbox| reader.read(read_half, inbox).await);
+        let (reader, buffer) = (connection.clone(), ReadBuffer::new(self.0.withheld.clone()));
+        self.add(id, connection.clone(), first(id), async move |inbox| reader.read(read_half, buffer, inbox).await);
         spawn_local(async move { connection.write_rest().await });
     }
 
