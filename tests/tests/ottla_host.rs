@@ -242,6 +242,20 @@ fn standard_input_says_what_becomes_of_a_process() {
     assert_does_as_told(commanded(&["--port", "0", "--processes", "--data", dir.path().to_str().unwrap()]));
 }
 
+/// It is told to stop before it listens for signals, more often than not.
+#[test]
+fn a_process_that_has_only_just_begun_stops_too() {
+    let dir = tempfile::tempdir().unwrap();
+    let mut program = commanded(&["--port", "0", "--processes", "--data", dir.path().to_str().unwrap()]);
+    program.say("stop 1");
+    assert_eq!(program.next_line(), "stopped 1");
+    for _ in 0..10 {
+        program.say("start 1\nstop 1");
+        let line = std::iter::repeat_with(|| program.next_line()).find(|line| line != "started 1");
+        assert_eq!(line.unwrap(), "stopped 1");
+    }
+}
+
 fn assert_does_as_told(mut program: Program) {
     let mut say = |line: &str, done: &str| {
         program.say(line);

@@ -67,12 +67,15 @@ impl Process {
     }
 
     pub fn stop(self, what: Stop) -> Result<(), Panicked> {
-        self.child.signal(match what {
+        let signal = match what {
             Stop::OfOne => Signal::TERM,
             Stop::OfAll => Signal::INT,
-        });
+        };
+        self.child.signal(signal);
         let status = self.child.lock().wait();
-        if status.is_ok_and(|status| status.success()) { Ok(()) } else { Err(Panicked) }
+        // One that does not listen for signals yet dies of them, and has opened nothing.
+        let has_stopped = status.is_ok_and(|status| status.success() || status.signal() == Some(signal.as_raw()));
+        if has_stopped { Ok(()) } else { Err(Panicked) }
     }
 }
 
