@@ -125,8 +125,16 @@ impl Network {
         self.connections.contains_key(&id)
     }
 
-    /// The peer closed it.
+    /// The peer closed it. Who produces with acks=0 does so as soon as all is written, so those requests go on (KAFKA-3703), up to
+    /// the first that wants an answer.
     pub fn on_closed(&mut self, turn: &mut Turn<'_>, id: ConnectionId) {
+        let Some(connection) = self.connections.get_mut(&id) else { return };
+        let has_more = connection.has_more() || self.processors[connection.processor as usize].is_receiving(id);
+        connection.is_left = has_more && !connection.wants_answer();
+        if connection.is_left { self.make_runnable(id) } else { self.forget_left(turn, id) }
+    }
+
+    fn forget_left(&mut self, turn: &mut Turn<'_>, id: ConnectionId) {
         if let Some(connection) = self.connections.remove(&id) {
             self.forget(turn, connection, CloseReason::Peer);
         }
@@ -204,6 +212,8 @@ impl Network {
         let connection = self.connections.get_mut(&id)?;
         connection.is_runnable = false;
         match connection.next(turn, bytes_max, self.requests_in_hand_max, &mut self.room) {
+            Next::Request(_) if connection.is_left && connection.wants_answer() => self.forget_left(turn, id),
+            Next::Nothing if connection.is_left => self.forget_left(turn, id),
             Next::Request(request) => {
                 self.make_runnable(id);
                 return Some(request);
@@ -282,7 +292,8 @@ impl Network {
         self.close_each(turn, CloseReason::Hoarding, |connection| is_late(connection.hoarding_since()));
     }
 
-    /// Closes connections that were silent for `connections.max.idle.ms` while nothing of theirs was in hand.
+    /// Closes connections that were silent for `connections.max.idle.ms` while nothing of theirs was in hand, or while they
+    /// were not read: there nobody would notice that the peer is gone (KAFKA-5587).
     fn close_idle(&mut self, turn: &mut Turn<'_>, config: &BrokerConfig) {
         let now = turn.now.monotonic;
         if self.idle_check_at.is_none_or(|at| at > now) {
@@ -290,7 +301,8 @@ impl Network {
         }
         self.idle_check_at = (!self.connections.is_empty()).then(|| now + idle_check(config));
         let is_idle = |connection: &Connection| {
-            connection.in_hand() == 0 && now.since(connection.last_active) >= config.connection_idle_max
+            (connection.in_hand() == 0 || connection.is_paused)
+                && now.since(connection.last_active) >= config.connection_idle_max
         };
         self.close_each(turn, CloseReason::Idle, is_idle);
     }

@@ -42,14 +42,12 @@ pub struct ProducePartition {
 
 impl ProduceRequest {
     pub fn decode(body: Bytes, version: i16) -> Result<Self, DecodeError> {
-        let limits = limits::decode_limits(body.len());
-        let mut reader = Reader {
-            decoder: Decoder::new(body, limits)?,
-            is_flexible: Api::Produce.is_flexible(version),
-            has_topic_ids: version >= 13,
-            elements_left: PRODUCE_ELEMENTS_MAX,
-        };
-        reader.request()
+        Reader::new(body, version)?.request()
+    }
+
+    /// Its `acks`, without a look at what follows them.
+    pub fn acks_of(body: Bytes, version: i16) -> Result<i16, DecodeError> {
+        Reader::new(body, version)?.head().map(|(_, acks)| acks)
     }
 
     /// Length, header and body in one frame.
@@ -94,12 +92,27 @@ struct Reader {
 }
 
 impl Reader {
-    fn request(&mut self) -> Result<ProduceRequest, DecodeError> {
+    fn new(body: Bytes, version: i16) -> Result<Self, DecodeError> {
+        let limits = limits::decode_limits(body.len());
+        Ok(Self {
+            decoder: Decoder::new(body, limits)?,
+            is_flexible: Api::Produce.is_flexible(version),
+            has_topic_ids: version >= 13,
+            elements_left: PRODUCE_ELEMENTS_MAX,
+        })
+    }
+
+    /// The transactional id and `acks`.
+    fn head(&mut self) -> Result<(Option<StrBytes>, i16), DecodeError> {
         let transactional_id = match self.is_flexible {
             true => self.decoder.read_compact_nullable_string()?,
             false => self.decoder.read_nullable_string()?,
         };
-        let acks = self.decoder.read_i16()?;
+        Ok((transactional_id, self.decoder.read_i16()?))
+    }
+
+    fn request(&mut self) -> Result<ProduceRequest, DecodeError> {
+        let (transactional_id, acks) = self.head()?;
         let timeout = self.decoder.read_i32()?;
         let topics = self.array(Self::topic)?;
         self.tags()?;

@@ -254,6 +254,17 @@ fn a_silent_connection_is_closed_and_one_that_waits_is_not() {
     assert!(closed_because(&broker).ends_with(&[CloseReason::Idle]));
 }
 
+/// Its peer may be long gone.
+#[test]
+fn a_connection_that_is_not_read_is_silent() {
+    let mut broker = with_topic(configured(&[("connections.max.idle.ms", "2000")]));
+    broker.send(1, &frames::fetch(9, FetchFrom { wait: 600_000, ..from(0) }).repeat(3_000));
+    broker.wait(1_900);
+    assert!(broker.is_paused(1) && !broker.is_closed(1));
+    broker.wait(400);
+    assert_eq!((closed_because(&broker), parked(&broker)), (vec![CloseReason::Idle], (0, 0, 0)));
+}
+
 #[test]
 fn connections_are_dealt_round_robin_to_processors() {
     let mut broker = start(configured(&[("num.network.threads", "2")]));

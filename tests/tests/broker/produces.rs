@@ -98,6 +98,33 @@ fn acks_0_is_never_answered_and_a_refusal_ends_the_connection() {
     assert!(matches!(last, Some(Event::ConnectionClosed { why: CloseReason::Acks0Failed, .. })));
 }
 
+/// KAFKA-3703. The first of them is with the processor, or with a handler, when the producer leaves.
+#[test]
+fn what_was_sent_with_acks_0_is_kept_after_its_producer_has_left() {
+    let slow = Span { min: 10_000, max: 10_000 };
+    let unheard = |value| produce(5, 0, value);
+    let cases: [(&[Bytes], &[&str]); 4] = [
+        (&[unheard("a")], &["a"]),
+        (&[unheard("a"), unheard("b"), unheard("c")], &["a", "b", "c"]),
+        (&[unheard("a"), unheard("b"), unheard("cut").slice(..30)], &["a", "b"]),
+        (&[unheard("a"), unheard("b"), produce(6, 1, "never answered"), unheard("behind it")], &["a", "b"]),
+    ];
+    let none = StageTimes::default();
+    for stages in [StageTimes { receive: slow, ..none }, StageTimes { handle: slow, ..none }] {
+        for (sent, kept) in cases {
+            let storage = with_topic(options()).storage;
+            let mut broker = Driven::start(Node::new(NodeOptions { stages, ..options() }), storage.clone());
+            broker.open(1);
+            broker.send(1, &sent.concat());
+            broker.hang_up(1);
+            broker.wait(100);
+            let closed = events(&broker).into_iter().rfind(|event| matches!(event, Event::ConnectionClosed { .. }));
+            assert!(matches!(closed, Some(Event::ConnectionClosed { why: CloseReason::Peer, .. })), "{closed:?}");
+            assert_eq!(read_back(&mut Driven::start(Node::new(options()), storage)), kept, "{stages:?}");
+        }
+    }
+}
+
 #[test]
 fn what_cannot_be_kept_is_refused_with_kafkas_errors() {
     let mut broker = with_topic(options());

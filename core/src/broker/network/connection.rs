@@ -15,7 +15,7 @@ use crate::{
     time::Instant,
     trace::{Event, event::CloseReason},
     turn::Turn,
-    wire::{Api, FrameSplitter, HeaderError, RequestHead},
+    wire::{Api, FrameSplitter, HeaderError, RequestHead, produce::ProduceRequest},
 };
 
 /// Bytes of answers that a connection gets at one moment before it rests: a few bytes may ask for very many, again and again.
@@ -55,6 +55,8 @@ pub(super) struct Connection {
     /// When it last had a whole request, or an answer. Bytes that never make a frame do not keep it alive.
     pub last_active: Instant,
     pub is_paused: bool,
+    /// Its peer has closed it, and had sent requests before that which ask for no answer.
+    pub is_left: bool,
     /// It is in the network's line of runnable ones.
     pub is_runnable: bool,
     /// When it was answered last, and how many bytes at that moment.
@@ -73,6 +75,7 @@ struct InHand {
     request: RequestId,
     api: Api,
     bytes: u64,
+    wants_answer: bool,
     answer: Option<Answer>,
 }
 
@@ -85,6 +88,7 @@ impl Connection {
             processor,
             last_active: now,
             is_paused: false,
+            is_left: false,
             is_runnable: false,
             answered: (now, 0),
             splitter: FrameSplitter::default(),
@@ -106,6 +110,16 @@ impl Connection {
 
     pub fn in_hand(&self) -> usize {
         self.in_hand.len()
+    }
+
+    /// Whether something was delivered that is not in hand yet.
+    pub fn has_more(&self) -> bool {
+        self.held.is_some() || self.buffered() > 0
+    }
+
+    /// Whether anything but Produces with acks=0 is in hand.
+    pub fn wants_answer(&self) -> bool {
+        self.in_hand.iter().any(|request| request.wants_answer)
     }
 
     /// Requests in hand that have no answer yet.
@@ -159,9 +173,11 @@ impl Connection {
             return Next::Held;
         }
         let Some(request) = self.held.take() else { return Next::Nothing };
-        let Ask { request: id, api, .. } = request.ask;
+        let Ask { request: id, api, version, .. } = request.ask;
         let bytes = std::mem::take(&mut self.reserved);
-        self.in_hand.push_back(InHand { request: id, api, bytes, answer: None });
+        let wants_answer =
+            api != Api::Produce || !matches!(ProduceRequest::acks_of(request.body.clone(), version), Ok(0));
+        self.in_hand.push_back(InHand { request: id, api, bytes, wants_answer, answer: None });
         Next::Request(request)
     }
 

@@ -34,6 +34,11 @@ impl Processor {
         self.current.as_ref().map(|(due, _)| *due).filter(|due| *due > now)
     }
 
+    /// Whether a request of this connection is on its way into the request queue.
+    pub fn is_receiving(&self, connection: ConnectionId) -> bool {
+        matches!(&self.current, Some((_, Work::Receive(request))) if request.ask.connection == connection)
+    }
+
     /// Takes out the responses to one connection, the one being written first.
     pub fn take_responses(&mut self, connection: ConnectionId) -> Vec<Response> {
         let mut taken = Vec::new();
@@ -51,7 +56,8 @@ impl Processor {
     /// Nothing of a connection that is gone is worth doing: neither handing over its request nor writing to it.
     pub fn forget(&mut self, connection: ConnectionId) {
         self.take_responses(connection);
-        self.current
-            .take_if(|(_, work)| matches!(work, Work::Receive(request) if request.ask.connection == connection));
+        if self.is_receiving(connection) {
+            self.current = None;
+        }
     }
 }
