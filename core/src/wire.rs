@@ -3,6 +3,9 @@
 //! Messages are `kafka-wire`'s, put into frames by `message` and decoded under `limits`. The two that carry records are written here, so that record
 //! bytes travel by reference: `produce` (requests, both ways) and `fetch` (answers); and so is `produce_answer`, because
 //! every batch has one.
+//!
+//! A message's text (`StrBytes`) is checked for UTF-8 each time it is taken as `str`, and may have 32 KiB: take it before a loop over
+//! what a request names, never inside.
 
 pub mod api;
 pub mod endpoint;

@@ -54,13 +54,18 @@ pub fn ongoing_reassignments(
     image: &Image,
     asked: Option<&[(String, Vec<PartitionIndex>)]>,
 ) -> Vec<OngoingReassignment> {
-    let asked: Option<SortedSet<(&str, PartitionIndex)>> = asked
-        .map(|asked| asked.iter().flat_map(|(name, indexes)| indexes.iter().map(|index| (&**name, *index))).collect());
-    let is_asked = |topic, partition| asked.as_ref().is_none_or(|asked| asked.contains(&(topic, partition)));
+    let asked: Option<SortedSet<TopicPartition>> = asked.map(|asked| {
+        let known = asked.iter().filter_map(|(name, indexes)| Some((image.topic_named(name)?.id(), indexes)));
+        known
+            .flat_map(|(topic, indexes)| indexes.iter().map(move |&partition| TopicPartition { topic, partition }))
+            .collect()
+    });
+    let is_asked =
+        |topic, partition| asked.as_ref().is_none_or(|asked| asked.contains(&TopicPartition { topic, partition }));
     let topics = image.topics().iter();
     let all =
         topics.flat_map(|topic| topic.partitions().iter().map(move |(index, partition)| (topic, *index, partition)));
-    all.filter(|(topic, index, partition)| partition.is_reassigning() && is_asked(topic.name(), *index))
+    all.filter(|(topic, index, partition)| partition.is_reassigning() && is_asked(topic.id(), *index))
         .map(|(topic, partition, registration)| OngoingReassignment {
             topic: topic.name().to_string(),
             partition,

@@ -29,16 +29,19 @@ impl Topics {
     ) -> Handled {
         // Of a partition that is named twice the last dir counts.
         let mut asked: SortedMap<&StrBytes, SortedMap<PartitionIndex, &str>> = SortedMap::new();
-        for (dir, topic) in request.dirs.iter().flat_map(|dir| dir.topics.iter().map(move |topic| (dir, topic))) {
-            let partitions = topic.partitions.iter().map(|index| (*index, &*dir.path));
-            asked.entry(&topic.name).or_default().extend(partitions);
+        for dir in &request.dirs {
+            let path = dir.path.as_str();
+            for topic in &dir.topics {
+                asked.entry(&topic.name).or_default().extend(topic.partitions.iter().map(|index| (*index, path)));
+            }
         }
         let topics = asked.into_iter().map(|(topic, partitions)| {
+            let name = topic.as_str();
             let results = partitions.into_iter().map(|(index, dir)| {
                 let mut result = AlterReplicaLogDirPartitionResult::default();
                 result.partition_index = index;
                 result.error_code =
-                    self.check_move(topic, index, dir).map_or_else(|error| ask.refuse(turn, error), |()| 0);
+                    self.check_move(name, index, dir).map_or_else(|error| ask.refuse(turn, error), |()| 0);
                 result
             });
             let mut told = AlterReplicaLogDirTopicResult::default();

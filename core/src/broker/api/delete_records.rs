@@ -50,10 +50,11 @@ impl Topics {
         for (topic, partitions) in by_partition(&request.topics) {
             let mut told = DeleteRecordsTopicResult::default();
             told.name = topic.clone();
+            let name = topic.as_str();
             for (partition, before) in partitions {
                 let mut row = DeleteRecordsPartitionResult::default();
                 row.partition_index = partition;
-                match self.delete_asked_records(turn, topic, partition, before) {
+                match self.delete_asked_records(turn, name, partition, before) {
                     Ok((id, start)) => {
                         row.low_watermark = start;
                         let low = self.partitions.get(id).map_or(start, Partition::low_watermark);

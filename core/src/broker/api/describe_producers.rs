@@ -29,11 +29,12 @@ impl Topics {
         let mut named = Named::with_repeats();
         for asked in request.topics {
             let mut told = TopicResponse::default();
-            let mut takes = named.parts_of(&asked.name);
+            let name = asked.name.as_str();
+            let mut takes = named.parts_of(name);
             for index in asked.partition_indexes.into_iter().filter(|index| takes(*index)) {
                 let mut row = PartitionResponse::default();
                 row.partition_index = index;
-                match self.replica(&asked.name, index) {
+                match self.replica(name, index) {
                     Ok(found) => row.active_producers = found.log().producers().iter().map(producer).collect(),
                     Err(error) => row.error_code = ask.refuse(turn, error),
                 }

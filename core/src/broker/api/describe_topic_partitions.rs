@@ -43,8 +43,9 @@ impl Topics {
         };
         let mut from = 0;
         if let Some(cursor) = &request.cursor {
-            names.retain(|name| **name >= *cursor.topic_name);
-            let is_at_cursor = names.first().is_some_and(|name| **name == *cursor.topic_name);
+            let at = cursor.topic_name.as_str();
+            names.retain(|name| **name >= *at);
+            let is_at_cursor = names.first().is_some_and(|name| **name == *at);
             if cursor.partition_index < 0 || (asked_by_name && !is_at_cursor) {
                 return refuse_cursor(turn, ask, &request);
             }

@@ -282,7 +282,7 @@ fn push_told(topics: &mut Vec<FetchedTopic>, key: FetchKey, found: FetchedPartit
         TopicKey::Name(name) => (&**name, Uuid::ZERO),
         TopicKey::Id(id) => ("", Uuid::from_bytes(id.0)),
     };
-    match topics.last_mut().filter(|last| *last.name == *name && last.id == id) {
+    match topics.last_mut().filter(|last| last.name.as_bytes() == name.as_bytes() && last.id == id) {
         Some(last) => last.partitions.push(found),
         None => topics.push(FetchedTopic { name: StrBytes::from(name), id, partitions: vec![found] }),
     }

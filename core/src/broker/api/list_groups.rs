@@ -14,7 +14,7 @@ use kafka_wire::{ListGroupsRequest, ListGroupsResponse, list_groups_response::Li
 use kafka_wire_core::StrBytes;
 
 use super::{Ask, Handled};
-use crate::{broker::groups::Groups, error::ErrorCode, turn::Turn};
+use crate::{broker::groups::Groups, error::ErrorCode, sorted::SortedSet, turn::Turn};
 
 const STATES_FROM: i16 = 4;
 const TYPES_FROM: i16 = 5;
@@ -31,11 +31,12 @@ impl Groups {
             response.error_code = ask.refuse(turn, ErrorCode::CoordinatorLoadInProgress);
             return ask.reply(&response);
         }
-        let fits = |filter: &[StrBytes], word: &str| {
-            filter.is_empty() || filter.iter().any(|asked| asked.trim().eq_ignore_ascii_case(word))
-        };
+        let [states, kinds] = [&request.states_filter, &request.types_filter]
+            .map(|filter| SortedSet::from_iter(filter.iter().map(|asked| asked.trim().to_ascii_lowercase())));
+        let fits =
+            |filter: &SortedSet<String>, word: &str| filter.is_empty() || filter.contains(&word.to_ascii_lowercase());
         for group in self.coordinators().flat_map(|(_, coordinator)| coordinator.listed()) {
-            if !fits(&request.states_filter, group.state) || !fits(&request.types_filter, group.kind) {
+            if !fits(&states, group.state) || !fits(&kinds, group.kind) {
                 continue;
             }
             let mut told = ListedGroup::default();

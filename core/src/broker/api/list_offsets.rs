@@ -91,13 +91,13 @@ impl Topics {
         for topic in &request.topics {
             let mut told = ListOffsetsTopicResponse::default();
             told.name = topic.name.clone();
-            let number = numbers.get(&*topic.name);
+            let name = topic.name.as_str();
+            let number = numbers.get(name);
             for asked in &topic.partitions {
                 let mut row = ListOffsetsPartitionResponse::default();
                 row.partition_index = asked.partition_index;
                 let is_twice = twice.contains(&(number, asked.partition_index));
-                let looked =
-                    check(ask, &request, is_twice, asked).and_then(|()| self.look_up(&request, &topic.name, asked));
+                let looked = check(ask, &request, is_twice, asked).and_then(|()| self.look_up(&request, name, asked));
                 match looked {
                     Ok((id, TimestampSearch::Load { .. })) => {
                         let place = (response.topics.len() as u32, told.partitions.len() as u32);

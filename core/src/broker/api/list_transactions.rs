@@ -18,6 +18,7 @@ use crate::{
     coordinator::transaction::{Status, Transaction},
     error::ErrorCode,
     pattern::Pattern,
+    sorted::SortedSet,
     turn::Turn,
 };
 
@@ -40,9 +41,10 @@ impl Transactions {
         }
         let states = &request.state_filters;
         response.unknown_state_filters = states.iter().filter(|state| !Status::is_known(state)).cloned().collect();
+        let states = SortedSet::from_iter(states.iter().map(StrBytes::as_str));
+        let producers = SortedSet::from_iter(request.producer_id_filters.iter().copied());
         let is_told = |id: &str, found: &Transaction| {
-            let producers = &request.producer_id_filters;
-            (states.is_empty() || states.iter().any(|state| **state == *found.status.name()))
+            (states.is_empty() || states.contains(found.status.name()))
                 && (producers.is_empty() || producers.contains(&found.producer_id))
                 && (request.duration_filter < 0
                     || turn.now.wall.0.saturating_sub(found.started.0) > request.duration_filter)

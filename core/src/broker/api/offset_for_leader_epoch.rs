@@ -33,10 +33,11 @@ impl Topics {
         for topic in &request.topics {
             let mut told = OffsetForLeaderTopicResult::default();
             told.topic = topic.topic.clone();
+            let name = topic.topic.as_str();
             for asked in &topic.partitions {
                 let mut end = EpochEndOffset::default();
                 end.partition = asked.partition;
-                match self.end_of_asked_epoch(&topic.topic, asked) {
+                match self.end_of_asked_epoch(name, asked) {
                     Ok(Some((epoch, offset))) => (end.leader_epoch, end.end_offset) = (epoch, offset),
                     Ok(None) => {}
                     Err(error) => end.error_code = ask.refuse(turn, error),

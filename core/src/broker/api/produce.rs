@@ -190,10 +190,10 @@ impl Topics {
         let (mut awaited, mut errors_left) = (Vec::new(), RECORD_ERRORS_MAX);
         for ProduceTopic { name, id, partitions } in topics {
             let mut produced = Vec::with_capacity(partitions.len());
+            let found = self.find(&name, TopicId(id.to_bytes())).map(|topic| topic.id);
             for sent in partitions {
                 let place = Place(answer.topics.len() as u32, produced.len() as u32);
                 let partition = sent.partition;
-                let found = self.find(&name, TopicId(id.to_bytes())).map(|topic| topic.id);
                 let mut result = found
                     .map_err(AppendRefused::from)
                     .and_then(|topic| self.append_sent(turn, ask, terms, topic, keeps.records(sent)));

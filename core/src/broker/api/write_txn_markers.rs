@@ -83,10 +83,11 @@ impl Topics {
             for topic in &asked.topics {
                 let mut rows = WritableTxnMarkerTopicResult::default();
                 rows.name = topic.name.clone();
+                let name = topic.name.as_str();
                 for index in &topic.partition_indexes {
                     let mut row = WritableTxnMarkerPartitionResult::default();
                     row.partition_index = *index;
-                    match self.end_transaction(turn, ask.request, (&topic.name, *index), (&marker, is_bumped), groups) {
+                    match self.end_transaction(turn, ask.request, (name, *index), (&marker, is_bumped), groups) {
                         Ok((id, end)) => awaited.push(Awaited { id, end, place }),
                         Err(error) => row.error_code = ask.refuse(turn, error),
                     }
