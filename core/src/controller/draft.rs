@@ -41,12 +41,17 @@ impl<'a> Draft<'a> {
     /// Things that are asked for one by one: each is done or refused for itself. Where they are too much for one request nothing
     /// is done, and with `is_tried` neither.
     pub fn each<T>(self, results: Vec<Result<T, Refused>>, is_tried: bool) -> Decision<Vec<Result<T, Refused>>> {
-        let bytes = || self.records.iter().map(|record| record.encode().len()).sum::<usize>();
-        match self.is_too_large || bytes() > BATCH_BYTES_MAX {
-            true => Decision::reply(results.iter().map(|_| Err(too_large())).collect()),
-            false if is_tried => Decision::reply(results),
-            false => self.decision(results),
+        match self.check_size() {
+            Err(refused) => Decision::reply(results.iter().map(|_| Err(refused.clone())).collect()),
+            Ok(()) if is_tried => Decision::reply(results),
+            Ok(()) => self.decision(results),
         }
+    }
+
+    /// Whether one batch of the metadata log takes it.
+    pub fn check_size(&self) -> Result<(), Refused> {
+        let bytes = || self.records.iter().map(|record| record.encode().len()).sum::<usize>();
+        if self.is_too_large || bytes() > BATCH_BYTES_MAX { Err(too_large()) } else { Ok(()) }
     }
 
     /// The metadata log takes it as one batch: all of it is committed, or nothing.

@@ -73,7 +73,7 @@ pub struct FeatureUpdate {
 }
 
 impl<A> Controller<A> {
-    /// UpdateFeatures: all of them or none.
+    /// UpdateFeatures: all of them or none. Of a feature that is named twice the last counts, as in the map that Kafka reads them into.
     ///
     /// # Errors
     /// `InvalidUpdateVersion`; `PolicyViolation` of too many.
@@ -82,13 +82,17 @@ impl<A> Controller<A> {
         if let Err(refused) = draft.check_batch(updates.len()) {
             return Decision::reply(Err(refused));
         }
-        for update in updates {
+        let last: SortedMap<&str, usize> = updates.iter().enumerate().map(|(at, update)| (&*update.name, at)).collect();
+        for (_, update) in updates.iter().enumerate().filter(|(at, update)| last.get(&*update.name) == Some(at)) {
             if let Err(why) = draft.update_feature(update) {
                 let why = format!("Invalid update version {} for feature {}. {why}", update.level, update.name);
                 return Decision::reply(Err(Refused::new(ErrorCode::InvalidUpdateVersion, why)));
             }
         }
-        if validate_only { Decision::reply(Ok(())) } else { draft.decision(Ok(())) }
+        match draft.check_size() {
+            Ok(()) if !validate_only => draft.decision(Ok(())),
+            checked => Decision::reply(checked),
+        }
     }
 }
 

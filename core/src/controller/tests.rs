@@ -314,6 +314,20 @@ fn features_change_together_and_where_everyone_can() {
     assert_eq!(up.reply, Err(Refused::new(invalid, why)));
 }
 
+/// P3: each change of this feature may take a record for every partition.
+#[test]
+fn a_feature_changes_once_in_a_request_and_all_of_them_in_one_batch() {
+    let cluster = Cluster::of(1);
+    let update = |name: &str, level, kind| FeatureUpdate { name: name.into(), level, kind: Some(kind) };
+    let elr = "eligible.leader.replicas.version";
+    let (down, up) = (update(elr, 0, UpgradeKind::SafeDowngrade), update(elr, 1, UpgradeKind::Upgrade));
+    let decided = |updates: &[FeatureUpdate]| cluster.controller.update_features(updates, false);
+    assert_eq!(decided(&[down.clone(), up, down.clone()]).records, decided(&[down]).records);
+    let unknown = Vec::from_iter((0..300).map(|number| update(&format!("{number:032000}"), 0, UpgradeKind::Upgrade)));
+    let decision = decided(&unknown);
+    assert_eq!((error(&decision.reply), decision.records.len()), (ErrorCode::PolicyViolation, 0));
+}
+
 #[test]
 fn what_a_node_goes_by_was_set_for_it_or_for_all_or_when_it_started() {
     let mut cluster = Cluster::of(2);
