@@ -1,5 +1,6 @@
 //! How long the members of a group take until each has its share: when all come at once, after one has left, and after one has
-//! come. Members hear of it with their heartbeats, every 3 or 5 s by default.
+//! come. Members hear of it with their heartbeats, every 3 or 5 s by default. Under the consumer protocol a newcomer waits for
+//! those who give something up, and then for its own next heartbeat: one interval or two, by milliseconds of their phases.
 
 use std::{
     net::SocketAddr,
