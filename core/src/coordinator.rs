@@ -21,7 +21,7 @@ mod tests;
 mod told;
 pub mod transaction;
 
-use std::{sync::Arc, time::Duration};
+use std::{collections::VecDeque, sync::Arc, time::Duration};
 
 use self::{
     deadlines::Deadlines,
@@ -51,6 +51,8 @@ pub type Decision = decider::Decision<OffsetsRecord, Due>;
 
 /// How many groups one coordinator keeps. A group more is refused with GROUP_MAX_SIZE_REACHED (G08).
 const GROUPS_MAX: usize = 10_000;
+/// How long anybody waits for a decision to be committed: the default of `offsets.commit.timeout.ms`.
+pub const COMMIT_PATIENCE: Duration = Duration::from_secs(5);
 
 /// What waits for a decision to be committed.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -109,6 +111,8 @@ pub struct Coordinator {
     /// Exactly the groups of the consumer protocol, whose state is all in the records.
     sessions: SortedMap<GroupId, Sessions>,
     deadlines: Deadlines,
+    /// What members wait for of what is appended, in its order, and until when. Other requests have their deadline in the broker.
+    awaited: VecDeque<(Instant, Due)>,
     /// When offsets are looked through for those that are kept for too long.
     retention_at: Instant,
     out: Outbox,
@@ -124,6 +128,7 @@ impl Coordinator {
             classics: SortedMap::new(),
             sessions: SortedMap::new(),
             deadlines: Deadlines::default(),
+            awaited: VecDeque::new(),
             retention_at: now.monotonic + options.retention_check,
             out: Outbox::default(),
             decisions: Vec::new(),
@@ -181,6 +186,7 @@ impl Coordinator {
     }
 
     fn release(&mut self, now: Now, released: Released<Due>) {
+        self.awaited.pop_front_if(|(_, due)| *due == released.reply);
         self.settle(now, released.reply, Ok(()));
     }
 
@@ -269,11 +275,14 @@ impl Shard for Coordinator {
         Some(self.out.told.remove(at).1)
     }
 
-    fn is_asked_by(&self, request: RequestId) -> bool {
-        self.decisions.iter().any(|decision| decision.reply == Due::Asked(request))
+    fn decisions_for(&self, request: RequestId) -> usize {
+        self.decisions.iter().filter(|decision| decision.reply == Due::Asked(request)).count()
     }
 
     fn on_appended(&mut self, now: Now, end: Offset, decision: Decision) {
+        if !matches!(decision.reply, Due::Nobody | Due::Asked(_) | Due::Classic(_, Stored::Nothing)) {
+            self.awaited.push_back((now.monotonic + COMMIT_PATIENCE, decision.reply.clone()));
+        }
         let released = self.decider.on_appended(end, decision);
         released.into_iter().for_each(|released| self.release(now, released));
     }
@@ -307,10 +316,15 @@ impl Shard for Coordinator {
     }
 
     fn next_deadline(&self) -> Option<Instant> {
-        sooner(self.deadlines.first(), Some(self.retention_at))
+        let awaited = self.awaited.front().map(|(until, _)| *until);
+        sooner(sooner(self.deadlines.first(), awaited), Some(self.retention_at))
     }
 
     fn on_tick(&mut self, now: Now, topics: &dyn TopicView) {
+        // It may be committed yet, and is then told to nobody.
+        while let Some((_, due)) = self.awaited.pop_front_if(|(until, _)| *until <= now.monotonic) {
+            self.settle(now, due, Err(ErrorCode::CoordinatorNotAvailable));
+        }
         for id in self.deadlines.due(now.monotonic) {
             self.with_classic(&id, |group, options, out| group.on_tick(now, options, out));
             self.expire_sessions(now, topics, &id);

@@ -14,6 +14,11 @@ use crate::{
     wire::Api,
 };
 
+/// Of the protocols and subscriptions of all members at this broker, which are kept long after their connections have ended (P3).
+const METADATA_BYTES_MAX: usize = 64 * 1024 * 1024;
+/// So much a member may always have: nobody counts for it, and those that have much cannot lock it out.
+const METADATA_BYTES_FREE: usize = 4 * 1024;
+
 /// The coordinators of groups that this broker is.
 pub type Groups = Seats<Coordinator>;
 
@@ -39,6 +44,18 @@ impl Groups {
             true => Err(ErrorCode::UnsupportedVersion),
             false => Ok(()),
         }
+    }
+
+    /// Whether this member of this group may say so many bytes of itself, in place of what it has said before.
+    ///
+    /// # Errors
+    /// `GroupMaxSizeReached`.
+    pub(super) fn check_room_for(&self, bytes: usize, member: (&str, &str)) -> Result<(), ErrorCode> {
+        if bytes <= METADATA_BYTES_FREE {
+            return Ok(());
+        }
+        let kept = self.coordinators().map(|(_, coordinator)| coordinator.protocol_bytes(member));
+        if bytes + kept.sum::<usize>() > METADATA_BYTES_MAX { Err(ErrorCode::GroupMaxSizeReached) } else { Ok(()) }
     }
 
     /// What became of a request, and of others by it.
@@ -88,7 +105,7 @@ mod tests {
         broker::tests::TestBroker,
         config::topic::OFFSETS_TOPIC,
         controller::Image,
-        coordinator::group::consumer::Beating,
+        coordinator::group::consumer::{Beating, LEAVING},
         decider::Decided,
         ids::{RequestId, TopicPartition},
         record::internal::metadata::{FeatureLevelRecord, MetadataRecord},
@@ -111,6 +128,37 @@ mod tests {
         };
         let refused = (0..20_000).find_map(|rack| Some((rack, beat(rack).err()?)));
         assert_eq!(refused, Some((10_000, ErrorCode::CoordinatorNotAvailable)));
+    }
+
+    /// G8.
+    #[test]
+    fn a_request_is_answered_once_every_decision_for_it_is_committed() {
+        let (mut broker, mut groups) = (TestBroker::new(), Groups::default());
+        let topic = broker.with_topic(OFFSETS_TOPIC, 2, &[("flush.messages", "1")]);
+        let touch = |broker: &mut TestBroker, groups: &mut Groups, partition| {
+            broker.turn(|topics, turn| groups.on_touched(turn, topics, TopicPartition { topic, partition })).len()
+        };
+        // Two of the second partition, and one of the first.
+        let names = ["a", "c", "b"];
+        (0..2).for_each(|partition| _ = touch(&mut broker, &mut groups, partition));
+        for (name, epoch) in names.into_iter().flat_map(|name| [(name, 0), (name, LEAVING)]) {
+            broker.turn(|topics, turn| {
+                let beating = Beating { member: "m".into(), epoch, ..Beating::default() };
+                let coordinator = groups.coordinator(topics, name).unwrap();
+                coordinator.beat(turn.now, topics, (RequestId(u64::MAX), &name.into()), &beating).unwrap();
+                groups.carry_out(turn, topics)
+            });
+        }
+        let mut request = kafka_wire::DeleteGroupsRequest::default();
+        request.groups_names = names.map(Into::into).to_vec();
+        let asked = broker.ask((Api::DeleteGroups, 2), &request, |topics, turn, ask, request| {
+            let handled = groups.on_delete_groups(turn, topics, ask, request);
+            groups.carry_out(turn, topics);
+            handled
+        });
+        assert!(asked.is_parked());
+        broker.commit();
+        assert_eq!([1, 0].map(|partition| touch(&mut broker, &mut groups, partition)), [0, 1]);
     }
 
     #[test]

@@ -124,7 +124,7 @@ impl<S: Shard> Seats<S> {
         ask: Ask,
         response: impl Fn(Option<ErrorCode>) -> R,
     ) -> Handled {
-        let left = self.coordinators().filter(|(_, coordinator)| coordinator.is_asked_by(ask.request)).count() as u32;
+        let left = self.coordinators().map(|(_, coordinator)| coordinator.decisions_for(ask.request)).sum();
         if left == 0 {
             return ask.reply(&response(None));
         }

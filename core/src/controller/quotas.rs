@@ -14,6 +14,8 @@ use crate::{
 
 /// Subjects with quotas at most. Kafka has no such bound.
 const SUBJECTS_MAX: usize = 10_000;
+/// Of a name of one: every node keeps it, and every record of a quota repeats it.
+const NAME_BYTES_MAX: usize = 1_000;
 
 /// One value of a subject; `None` takes it back.
 #[derive(Clone, Debug, PartialEq)]
@@ -33,7 +35,7 @@ impl<A> Controller<A> {
     /// AlterClientQuotas: each subject is altered or refused for itself, in the order asked.
     ///
     /// # Errors
-    /// `InvalidRequest` of one subject; `PolicyViolation` where there are too many.
+    /// `InvalidRequest` of one subject; `PolicyViolation` where there are too many, or a name is too long.
     pub fn alter_client_quotas(
         &self,
         alterations: &[QuotaAlteration],
@@ -59,9 +61,12 @@ impl Draft<'_> {
                 check_value(keys, &edit.key, value).map_err(invalid)?;
             }
         }
-        let has_room = self.image.quotas().get(subject).is_some() || self.image.quotas().len() < SUBJECTS_MAX;
-        if !has_room {
-            let why = format!("This cluster holds quotas of at most {SUBJECTS_MAX} entities.");
+        let is_modest = subject.values().flatten().all(|name| name.len() <= NAME_BYTES_MAX);
+        let has_room = is_modest && self.image.quotas().len() < SUBJECTS_MAX;
+        if !has_room && self.image.quotas().get(subject).is_none() {
+            let why = format!(
+                "This cluster holds quotas of at most {SUBJECTS_MAX} entities, with names of at most {NAME_BYTES_MAX} bytes."
+            );
             return Err(Refused::new(ErrorCode::PolicyViolation, why));
         }
         self.check_batch(edits.len())?;

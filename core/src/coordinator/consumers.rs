@@ -54,11 +54,11 @@ impl Coordinator {
         }
         let (decided, beaten) = heartbeat((id, group), beating, topics, self.has_news(id, topics))?;
         // Who sees the group in the records that are about to be appended has it as its members are told.
-        let after = group.after(&decided);
+        let after = (!decided.is_empty() || !records.is_empty()).then(|| group.after(&decided));
         if let Some(mut classic) = self.classics.remove(id) {
             classic.reject_all(ErrorCode::RebalanceInProgress, &mut self.out);
         }
-        self.see_member(now, topics, (id, &after), &beating.member);
+        self.see_member(now, topics, (id, after.as_ref()), &beating.member);
         records.extend(decided);
         self.decide_for(request, records);
         Ok(beaten)
@@ -73,21 +73,23 @@ impl Coordinator {
         self.sessions.get(id).is_none_or(|sessions| sessions.topics_version != topics.version())
     }
 
-    /// A member has taken its step, and `group` is what came of it.
+    /// A member has taken its step, and `after` is what came of it. `None`: the group is as it is recorded, as after most heartbeats.
     pub(super) fn see_member(
         &mut self,
         now: Now,
         topics: &dyn TopicView,
-        (id, group): (&GroupId, &ConsumerGroup),
+        (id, after): (&GroupId, Option<&ConsumerGroup>),
         member: &MemberId,
     ) {
         self.time_sessions(topics, id);
-        let sessions = self.sessions_of(id);
-        sessions.topics_version = topics.version();
-        if let Some(found) = group.members.get(member) {
-            sessions.see(now.monotonic, member, found);
+        self.sessions_of(id).topics_version = topics.version();
+        let group = after.or_else(|| self.decider.active()?.consumers().get(id));
+        if let Some((group, sessions)) = group.zip(self.sessions.get_mut(id)) {
+            if let Some(found) = group.members.get(member) {
+                sessions.see(now.monotonic, member, found);
+            }
+            sessions.keep_to(now.monotonic, group);
         }
-        sessions.keep_to(now.monotonic, group);
         self.reschedule(id);
     }
 

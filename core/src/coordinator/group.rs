@@ -137,7 +137,7 @@ impl Coordinator {
         classics.chain(consumers)
     }
 
-    /// Of what all members have said in JoinGroup, but for one member of one group.
+    /// Of what all members have said in JoinGroup, or have subscribed to without it, but for one member of one group.
     pub fn protocol_bytes(&self, but: (&str, &str)) -> usize {
         let mut bytes = 0;
         for (group, classic) in &self.classics {
@@ -146,8 +146,14 @@ impl Coordinator {
         }
         for (group, consumers) in self.recorded().consumers() {
             let others = consumers.members.iter().filter(|(member, _)| (&**group, &***member) != but);
-            let said = others.filter_map(|(_, member)| member.classic()).flat_map(|it| &it.supported_protocols);
-            bytes += said.map(|protocol| protocol.name.len() + protocol.metadata.len()).sum::<usize>();
+            for (_, member) in others {
+                bytes += match member.classic() {
+                    Some(classic) => {
+                        classic.supported_protocols.iter().map(|it| it.name.len() + it.metadata.len()).sum()
+                    }
+                    None => subscription_bytes(member.metadata.subscribed_topic_names.iter().map(|name| &**name)),
+                };
+            }
         }
         bytes
     }
@@ -162,6 +168,12 @@ impl Coordinator {
         self.sessions.remove(id);
         self.reschedule(id);
     }
+}
+
+/// What it takes to keep these names of topics.
+pub fn subscription_bytes<'a>(names: impl IntoIterator<Item = &'a str>) -> usize {
+    const BYTES_OF_EACH: usize = 32;
+    names.into_iter().map(|name| BYTES_OF_EACH + name.len()).sum()
 }
 
 /// What a member is called by, and something that nobody else has (`ClassicGroup.generateMemberId`).

@@ -45,7 +45,7 @@ impl Coordinator {
         match decided {
             Ok((records, joined)) => {
                 let after = group.after(&records);
-                self.see_member(now, topics, (id, &after), &member);
+                self.see_member(now, topics, (id, Some(&after)), &member);
                 self.decisions.push(Decision::new(records, Due::Told(joining.request, Told::Joined(joined))));
             }
             Err(error) => self.out.told.push((joining.request, Told::Joined(Joined::refused("".into(), error)))),

@@ -87,8 +87,8 @@ pub trait Shard: Clone + Debug {
         None
     }
 
-    /// Whether something was decided for a request that is not appended yet.
-    fn is_asked_by(&self, request: RequestId) -> bool;
+    /// How many decisions for a request are not appended yet. It is told `Stored` of each.
+    fn decisions_for(&self, request: RequestId) -> usize;
 
     /// Who asked for it, and in whose transaction it is written.
     fn asked_by(decision: &DecisionOf<Self>) -> (Option<RequestId>, Option<(ProducerId, ProducerEpoch)>);

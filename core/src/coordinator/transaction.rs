@@ -211,8 +211,8 @@ impl Shard for TransactionCoordinator {
         std::mem::take(&mut self.told)
     }
 
-    fn is_asked_by(&self, request: RequestId) -> bool {
-        self.decisions.iter().any(|decision| decision.reply.request == Some(request))
+    fn decisions_for(&self, request: RequestId) -> usize {
+        self.decisions.iter().filter(|decision| decision.reply.request == Some(request)).count()
     }
 
     fn asked_by(decision: &DecisionOf<Self>) -> (Option<RequestId>, Option<(ProducerId, ProducerEpoch)>) {

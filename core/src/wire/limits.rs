@@ -27,6 +27,7 @@ pub fn body_bytes_max(api: Api) -> usize {
         Api::OffsetFetch
         | Api::OffsetDelete
         | Api::DescribeProducers
+        | Api::DescribeQuorum
         | Api::DescribeLogDirs
         | Api::AlterReplicaLogDirs
         | Api::ElectLeaders

@@ -11,6 +11,7 @@
 //! Differs from Kafka
 //! - Quotas are kept and told; nobody is held to them.
 //! - An entity that is named twice is altered twice; Kafka alters it once and says INVALID_REQUEST.
+//! - There are quotas of 10,000 entities at most, whose names have at most 1,000 bytes; beyond that it is POLICY_VIOLATION.
 //! - An address is a number: names of hosts are not looked up.
 //! - A broker on its own keeps none (UNSUPPORTED_VERSION).
 

@@ -26,6 +26,8 @@
 //! - A static member may join again under its own member id, as when an answer was lost; Kafka says UNRELEASED_INSTANCE_ID.
 //! - A member that subscribes to nothing changes nothing for the others. Kafka's range assignor may then give them nothing.
 //! - A group has 10,000 members at most, and a coordinator as many groups.
+//! - A member with more than 4 KiB of metadata is GROUP_MAX_SIZE_REACHED where this broker's members would have more than 64 MiB
+//!   together.
 //! - A classic group can become a consumer group in its first rebalance; Kafka says UNKNOWN_SERVER_ERROR.
 //! - A new coordinator goes on with the rebalance of a group that has just become a classic one, and gives classic members and
 //!   those that are away their whole sessions. Kafka's takes that group for stable, and times all members alike.
@@ -46,7 +48,10 @@ use crate::{
     },
     coordinator::{
         Refusal,
-        group::consumer::{AWAY, Beaten, Beating, LEAVING, by_topic},
+        group::{
+            consumer::{AWAY, Beaten, Beating, LEAVING, by_topic},
+            subscription_bytes,
+        },
     },
     error::ErrorCode,
     ids::*,
@@ -67,6 +72,8 @@ impl Groups {
         let without_words = |error: ErrorCode| Refusal::new(error, String::new());
         let checked = Self::check_consumer_protocol(topics).map_err(without_words).and_then(|()| check(ask, &request));
         let beaten = checked.and_then(|()| {
+            let own = subscription_bytes(request.subscribed_topic_names.iter().flatten().map(StrBytes::as_str));
+            self.check_room_for(own, (&request.group_id, &request.member_id)).map_err(without_words)?;
             let mut beating = beating(&request, sender);
             if beating.member.is_empty() {
                 beating.member = TopicId(turn.rng.uuid()).to_string().into();

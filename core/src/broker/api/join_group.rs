@@ -54,10 +54,6 @@ const SKIPPING_FROM: i16 = 9;
 const NO_PROTOCOL_FROM: i16 = 7;
 /// Each is looked for among those of every member. Clients have a handful.
 const PROTOCOLS_MAX: usize = 32;
-/// Of the protocols of all members at this broker, which are kept long after their connections have ended (P3).
-const METADATA_BYTES_MAX: usize = 64 * 1024 * 1024;
-/// So much a member may always have: nobody counts for it, and those that have much cannot lock it out.
-const METADATA_BYTES_FREE: usize = 4 * 1024;
 
 impl Groups {
     pub(in crate::broker) fn on_join_group(
@@ -106,13 +102,7 @@ impl Groups {
             return Err(ErrorCode::InvalidRequest);
         }
         let own: usize = request.protocols.iter().map(|protocol| protocol.name.len() + protocol.metadata.len()).sum();
-        if own <= METADATA_BYTES_FREE {
-            return Ok(());
-        }
-        let kept = self
-            .coordinators()
-            .map(|(_, coordinator)| coordinator.protocol_bytes((&request.group_id, &request.member_id)));
-        if own + kept.sum::<usize>() > METADATA_BYTES_MAX { Err(ErrorCode::GroupMaxSizeReached) } else { Ok(()) }
+        self.check_room_for(own, (&request.group_id, &request.member_id))
     }
 }
 

@@ -2,6 +2,7 @@
 //!
 //! Behaviour
 //! - The group's leader says what every member is to read; each is told its part once that is committed, whenever it asked.
+//! - Where that takes more than five seconds it is COORDINATOR_NOT_AVAILABLE, and all join again.
 //! - Who has not asked within the longest rebalance timeout of the group is no member any more.
 //! - In a group that has members of the consumer protocol it is told what the coordinator gave it when it joined (KIP-848).
 //!

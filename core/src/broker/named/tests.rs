@@ -21,10 +21,11 @@ use crate::{
         tests::{TestBroker, batch},
         transactions::Transactions,
     },
+    effect::Listener,
     error::ErrorCode,
     ids::TopicPartition,
     turn::Turn,
-    wire::Api,
+    wire::{Api, RequestHead},
 };
 
 fn with<T: Default>(change: impl FnOnce(&mut T)) -> T {
@@ -183,6 +184,41 @@ fn a_member_has_few_protocols_and_bounded_metadata() {
     assert_eq!(error(33, 0), Some(ErrorCode::InvalidRequest));
     assert_eq!(error(5, 13), Some(ErrorCode::GroupMaxSizeReached));
     assert_eq!(error(32, 1), error(1, 0));
+}
+
+#[test]
+fn a_member_of_the_consumer_protocol_has_a_bounded_subscription() {
+    let error = |names: usize| {
+        let sender = Sender { client_id: "c".into(), host: "/h".into() };
+        let told: ConsumerGroupHeartbeatResponse = answer(
+            (Api::ConsumerGroupHeartbeat, 1),
+            |asked: &mut ConsumerGroupHeartbeatRequest| {
+                (asked.group_id, asked.member_id, asked.member_epoch) = ("g".into(), "m".into(), 1);
+            },
+            |topics, turn, ask, mut asked| {
+                // More than a frame may have stands for what other members have.
+                asked.subscribed_topic_names = Some(vec!["t".repeat(1_000).into(); names]);
+                Groups::default().on_consumer_group_heartbeat(turn, topics, ask, (asked, sender))
+            },
+        );
+        ErrorCode::from_code(told.error_code)
+    };
+    assert_eq!(error(66_000), Some(ErrorCode::GroupMaxSizeReached));
+    assert_eq!(error(64_000), error(1));
+}
+
+#[test]
+fn a_list_of_partitions_that_costs_far_more_to_answer_is_bounded() {
+    let topic =
+        with(|topic: &mut describe_quorum_request::TopicData| topic.partitions = vec![Default::default(); 100_000]);
+    let is_read = |topics: usize| {
+        let request = with(|request: &mut DescribeQuorumRequest| request.topics = vec![topic.clone(); topics]);
+        // Key 55, version 0, a correlation, no client id, no tags.
+        let mut frame = bytes::BytesMut::from(&[0, 55, 0, 0, 0, 0, 0, 1, 0xff, 0xff, 0][..]);
+        request.encode_into(&mut frame, kafka_wire_core::ApiVersion::new(0)).unwrap();
+        RequestHead::decode(frame.freeze(), Listener::Client, u32::MAX).is_ok()
+    };
+    assert_eq!([4, 5].map(is_read), [true, false]);
 }
 
 #[test]

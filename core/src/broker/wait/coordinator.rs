@@ -1,21 +1,16 @@
 //! Requests that a coordinator answers later: members that wait for each other (Kafka's `DelayedJoin`), and whoever
 //! waits for what it decided to be committed.
 
-use std::time::Duration;
-
 use super::Released;
 use crate::{
     broker::api::{Ask, CommitAnswers, Handled, join_group, sync_group},
-    coordinator::Told,
+    coordinator::{COMMIT_PATIENCE, Told},
     ids::{ConnectionId, RequestId},
     sorted::SortedMap,
     time::Instant,
     trace::{Event, event::WaitReason},
     turn::Turn,
 };
-
-/// Default of `offsets.commit.timeout.ms`.
-const COMMIT_PATIENCE: Duration = Duration::from_secs(5);
 
 #[derive(Clone, Debug)]
 struct Parked {
@@ -27,8 +22,8 @@ struct Parked {
 enum Awaited {
     /// The coordinator has its deadline.
     Members,
-    /// So many coordinators' records.
-    Commits { left: u32, has_failed: bool, answers: Box<CommitAnswers>, deadline: Instant },
+    /// So many decisions, of one coordinator or several.
+    Commits { left: usize, has_failed: bool, answers: Box<CommitAnswers>, deadline: Instant },
 }
 
 #[derive(Clone, Debug, Default)]
@@ -44,8 +39,8 @@ impl CoordinatorWaits {
         Handled::Parked
     }
 
-    /// Until as many coordinators have committed what they decided for it.
-    pub fn park_commits(&mut self, turn: &mut Turn<'_>, ask: Ask, left: u32, answers: Box<CommitAnswers>) -> Handled {
+    /// Until as many decisions for it are committed.
+    pub fn park_commits(&mut self, turn: &mut Turn<'_>, ask: Ask, left: usize, answers: Box<CommitAnswers>) -> Handled {
         turn.note(Event::RequestParked { request: ask.request, why: WaitReason::HighWatermark });
         let deadline = turn.now.monotonic + COMMIT_PATIENCE;
         let awaited = Awaited::Commits { left, has_failed: false, answers, deadline };

@@ -43,3 +43,12 @@ fn quotas_that_cannot_be_are_refused() {
         [quota(&user, "request_percentage", Some(1.5)), quota(&[("ip", None)], "connection_creation_rate", Some(3.0))];
     assert_eq!(cluster.controller.alter_client_quotas(&fine, false).reply, [Ok(()), Ok(())]);
 }
+
+/// P3.
+#[test]
+fn names_of_entities_are_bounded() {
+    let named =
+        |bytes| quota(&[("user", Some(&"u".repeat(bytes))), ("client-id", None)], "producer_byte_rate", Some(1.0));
+    let decision = Cluster::new().controller.alter_client_quotas(&[named(1_000), named(1_001)], false);
+    assert_eq!((&decision.reply[0], error(&decision.reply[1])), (&Ok(()), ErrorCode::PolicyViolation));
+}

@@ -5,6 +5,7 @@ mod rolling;
 use super::*;
 use crate::{
     coordinator::group::consumer::{Beaten, LEAVING},
+    coordinator::group::subscription_bytes,
     record::internal::offsets::embedded::{Assignment, ByTopic, LATEST_VERSION, Subscription},
 };
 
@@ -288,10 +289,11 @@ fn a_group_that_is_classic_again_knows_all_that_its_members_can() {
 fn what_members_say_is_bounded_though_they_choose_their_ids() {
     // P3
     let (mut stage, _) = Stage::mixed();
-    let before = stage.coordinator.protocol_bytes(("g", "same"));
+    let subscribed = subscription_bytes(["t"]);
+    let classic = stage.coordinator.protocol_bytes(("g", "same")) - subscribed;
     stage.joined("same", &[]);
     let counted = [("g", "same"), ("h", "same")].map(|but| stage.coordinator.protocol_bytes(but));
-    assert_eq!(counted, [before, 2 * before]);
+    assert_eq!(counted, [subscribed + classic, subscribed + 2 * classic]);
     let (mut stage, _) = Stage::of_one();
     stage.ask_to_join(joining(7, "", &vec![0; 300_000]));
     assert!(stage.beat(&beating("m", 0, &[])).unwrap_err().message.ends_with("is too large."));
@@ -306,6 +308,29 @@ fn a_classic_member_is_answered_once_its_step_is_committed_or_by_nobody_here() {
     assert_eq!(stage.coordinator.take_told(), []);
     let refused = Told::Joined(Joined::refused(joined.member, ErrorCode::NotCoordinator));
     assert_eq!(stage.coordinator.unload(), [(RequestId(7), refused)]);
+}
+
+#[test]
+fn members_wait_five_seconds_for_a_log_that_commits_nothing() {
+    let late = ErrorCode::CoordinatorNotAvailable;
+    let told_late = |stage: &mut Stage| {
+        stage.append(0);
+        assert_eq!(stage.coordinator.next_deadline(), Some(at(5).monotonic));
+        stage.coordinator.on_tick(at(5), &OneTopic);
+        stage.coordinator.take_told()
+    };
+    let mut stage = Stage::new();
+    let joined = stage.joined("", &[]);
+    stage.coordinator.sync(at(0), &OneTopic, &"g".into(), syncing(7, &joined, &[(&joined.member, &[0, 1])]));
+    assert_eq!(told_late(&mut stage), [(RequestId(7), Told::Synced(Err(late)))]);
+    assert_eq!((stage.settle(6), stage.kind()), (vec![], vec![("classic", "PreparingRebalance")]));
+
+    let (mut stage, joined) = Stage::mixed();
+    stage.ask_to_join(joining(7, &joined.member, &[]));
+    assert_eq!(told_late(&mut stage), [(RequestId(7), Told::Joined(Joined::refused(joined.member, late)))]);
+
+    // What is committed leaves no deadline behind.
+    assert_eq!(Stage::of_one().0.coordinator.next_deadline(), Some(at(10).monotonic));
 }
 
 #[test]

@@ -17,7 +17,8 @@ impl TransactionCoordinator {
     /// The request is told `Stored` once they are committed.
     ///
     /// # Errors
-    /// `InvalidProducerIdMapping`, `ProducerFenced`; `ConcurrentTransactions` while the transaction before is being ended.
+    /// `InvalidProducerIdMapping`, `ProducerFenced`; `ConcurrentTransactions` while the transaction before is being ended, and where
+    /// the request has added to this one already.
     pub fn add_partitions(
         &mut self,
         now: Now,
@@ -28,6 +29,10 @@ impl TransactionCoordinator {
         let Adding { request, producer_id, epoch, client_version } = adding;
         // Its producer may have been given another id, which is known here once the markers are there (KAFKA-18660).
         if self.decided().get(id).is_some_and(|known| known.status.is_prepared()) {
+            return Err(ErrorCode::ConcurrentTransactions);
+        }
+        // What is not appended yet would be written over.
+        if self.decisions.iter().flat_map(|decision| &decision.records).any(|record| record.id == *id) {
             return Err(ErrorCode::ConcurrentTransactions);
         }
         let known = self.of_producer(id, producer_id)?.in_epoch(epoch)?;

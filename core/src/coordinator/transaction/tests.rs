@@ -379,3 +379,15 @@ fn times_that_no_broker_allows_are_refused() {
         assert_eq!(given, Err(ErrorCode::InvalidTransactionTimeout));
     }
 }
+
+#[test]
+fn a_request_that_adds_to_one_transaction_twice_loses_no_partition() {
+    let mut bench = Bench::new();
+    let (producer_id, epoch) = bench.init(None).unwrap();
+    let adding = Adding { request: bench.request(), producer_id, epoch, client_version: 2 };
+    let added =
+        ["a", "b"].map(|topic| bench.coordinator.add_partitions(bench.now, &"pay".into(), adding, [(topic.into(), 0)]));
+    assert_eq!(added, [Ok(()), Err(ErrorCode::ConcurrentTransactions)]);
+    bench.commit();
+    assert!(bench.coordinator.committed().get("pay").unwrap().partitions.contains(&("a".into(), 0)));
+}
