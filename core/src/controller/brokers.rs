@@ -9,6 +9,8 @@ use crate::{error::ErrorCode, ids::*, record::internal::metadata::*, sorted::Sor
 
 /// Brokers that may be registered. Kafka has no such bound.
 const NODES_MAX: usize = 1_000;
+/// Of what one tells of itself, which every node keeps. A few hundred are usual.
+const REGISTRATION_BYTES_MAX: usize = 16 * 1024;
 
 /// What a broker tells of itself when it starts (BrokerRegistration).
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -31,7 +33,7 @@ impl<A> Controller<A> {
     ///
     /// # Errors
     /// `InconsistentClusterId`; `DuplicateBrokerRegistration` while another run of that id is heard;
-    /// `InvalidRegistration` for directories that cannot be; `UnsupportedVersion` for features that are on and that it
+    /// `InvalidRegistration` for an id, a size or directories that cannot be; `UnsupportedVersion` for features that are on and that it
     /// does not have; `PolicyViolation` where there are too many.
     pub fn register_broker(
         &mut self,
@@ -52,6 +54,7 @@ impl<A> Controller<A> {
                 return Err(Refused::new(ErrorCode::DuplicateBrokerRegistration, why));
             }
             check_room(image.brokers().len() + usize::from(existing.is_none()))?;
+            check_shape(request)?;
             check_directories(image, request)?;
             check_registered_features(image, &request.features)
         });
@@ -193,6 +196,16 @@ fn check_room(nodes: usize) -> Result<(), Refused> {
     if nodes <= NODES_MAX { Ok(()) } else { Err(Refused::new(ErrorCode::PolicyViolation, why())) }
 }
 
+fn check_shape(request: &BrokerRegistrationRequest) -> Result<(), Refused> {
+    let refuse = |why: &str| Err(Refused::new(ErrorCode::InvalidRegistration, why));
+    // In a partition's records those stand for no leader, and for the one that it had.
+    if request.broker.0 < 0 {
+        return refuse("A broker's id cannot be negative.");
+    }
+    let bytes = MetadataRecord::RegisterBroker(registration(request, 0)).encode().len();
+    if bytes > REGISTRATION_BYTES_MAX { refuse("The registration is too large.") } else { Ok(()) }
+}
+
 fn check_directories(image: &Image, request: &BrokerRegistrationRequest) -> Result<(), Refused> {
     let refuse = |why: String| Err(Refused::new(ErrorCode::InvalidRegistration, why));
     let directories = &request.directories;
@@ -203,11 +216,12 @@ fn check_directories(image: &Image, request: &BrokerRegistrationRequest) -> Resu
     if directories.iter().any(|directory| directory.0[..15].iter().all(|&byte| byte == 0) && directory.0[15] < 100) {
         return refuse("Reserved directory ID in request".to_owned());
     }
-    if directories.iter().collect::<SortedSet<_>>().len() != directories.len() {
+    let named: SortedSet<&DirectoryId> = directories.iter().collect();
+    if named.len() != directories.len() {
         return refuse("Duplicate directory ID in request".to_owned());
     }
     for other in image.brokers().values().filter(|other| other.id != request.broker) {
-        if let Some(directory) = directories.iter().find(|directory| other.directories.contains(directory)) {
+        if let Some(directory) = other.directories.iter().find(|directory| named.contains(directory)) {
             return refuse(format!("Broker {} is already registered with directory {directory}", other.id));
         }
     }

@@ -6,7 +6,7 @@ use super::{
     draft::Draft,
     image::{Image, PartitionRegistration},
     partition_edit::default_directory,
-    placement::place,
+    placement::{check_replica_count, place},
     topics::none_active,
 };
 use crate::{error::ErrorCode, ids::*, record::internal::metadata::MetadataRecord, rng::Rng, sorted::SortedSet};
@@ -111,7 +111,7 @@ pub(super) fn check_assignment(image: &Image, replicas: &[BrokerId], factor: Opt
         }
     }
     match factor.filter(|factor| *factor != replicas.len()) {
-        None => Ok(()),
+        None => check_replica_count(replicas.len()),
         Some(factor) => refuse(format!(
             "The manual partition assignment includes a partition with {} replica(s), but this is not consistent with \
              previous partitions, which have {factor} replica(s).",

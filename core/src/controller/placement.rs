@@ -9,10 +9,21 @@ use std::sync::Arc;
 use super::{catalog::Refused, image::Image};
 use crate::{error::ErrorCode, ids::BrokerId, rng::Rng, sorted::SortedMap};
 
+/// Replicas of one partition, with those that a move brings. Kafka has no such bound. Fencing a broker takes a record with them for
+/// each of its partitions, and one batch has to hold all of those.
+const REPLICAS_MAX: usize = 30;
+
+/// # Errors
+/// `PolicyViolation`.
+pub(super) fn check_replica_count(replicas: usize) -> Result<(), Refused> {
+    let why = || format!("A partition has at most {REPLICAS_MAX} replicas.");
+    if replicas <= REPLICAS_MAX { Ok(()) } else { Err(Refused::new(ErrorCode::PolicyViolation, why())) }
+}
+
 /// Gives `partitions` lists of `factor` brokers, the leader first.
 ///
 /// # Errors
-/// `InvalidReplicationFactor` where there are too few brokers, or none that may lead.
+/// `InvalidReplicationFactor` where there are too few brokers, or none that may lead; `PolicyViolation` of too many replicas.
 pub(super) fn place(image: &Image, rng: &mut Rng, partitions: i32, factor: i16) -> Result<Vec<Vec<BrokerId>>, Refused> {
     let mut racks = Racks::new(image, rng);
     let refuse = |why: String| Err(Refused::new(ErrorCode::InvalidReplicationFactor, why));
@@ -29,6 +40,7 @@ pub(super) fn place(image: &Image, rng: &mut Rng, partitions: i32, factor: i16) 
             racks.brokers
         ));
     }
+    check_replica_count(factor as usize)?;
     Ok((0..partitions).map(|_| racks.place(rng, factor as usize)).collect())
 }
 

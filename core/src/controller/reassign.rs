@@ -12,6 +12,7 @@ use super::{
     image::Image,
     partition_edit::{Election, PartitionEdit},
     partitions::check_assignment,
+    placement::check_replica_count,
 };
 use crate::{config::topic::TOPIC_NAME_BYTES_MAX, error::ErrorCode, ids::*, sorted::SortedSet, wire::limits::cut};
 
@@ -94,6 +95,7 @@ impl Draft<'_> {
                 retargeted(edit, replicas)
             }
         };
+        check_replica_count(edit.replicas.len())?;
         let is_leaderless = edit.current().leader.is_none();
         self.check_batch(1 + usize::from(is_leaderless))?;
         self.carry_out(edit);

@@ -10,6 +10,7 @@
 //! Differs from Kafka
 //! - A move that takes the place of another adds and removes what it needs to. Kafka keeps the other's list where its own is
 //!   empty, and may remove a replica that was asked to stay.
+//! - A partition has 30 replicas at most, with those that a move brings; beyond them it is POLICY_VIOLATION.
 //! - A refusal quotes 249 bytes of a topic's name at most.
 
 use std::sync::Arc;

@@ -16,6 +16,7 @@
 //! - A cluster tells every config that was not asked for as a default, wherever its value was set.
 //! - With a timeout of 0 the topic is created all the same; Kafka creates nothing.
 //! - Of two new names that make the same metric the second is refused in one request too.
+//! - A partition has 30 replicas at most, with those that a move brings; beyond them it is POLICY_VIOLATION.
 //! - A cluster holds 4,000 topics and 10,000 partitions at most; beyond them it is POLICY_VIOLATION.
 
 use kafka_wire::{

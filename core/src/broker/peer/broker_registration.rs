@@ -11,6 +11,7 @@
 //!   features whose lowest level is 0
 //!
 //! Differs from Kafka
+//! - A negative id, or more than 16 KiB of listeners, features, rack and log dirs, is INVALID_REGISTRATION.
 //! - A run that was told to stop makes room for the next at once. Kafka waits until its session is over.
 
 use kafka_wire::{

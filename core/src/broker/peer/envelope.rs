@@ -11,6 +11,7 @@
 //! - 0 there is no other
 //!
 //! Differs from Kafka
+//! - An answer of more than 16 MiB is MESSAGE_TOO_LARGE, which ends the connection of the client that asked.
 //! - There are no principals: everybody is `User:ANONYMOUS`, as in a Kafka without an authenticated listener.
 
 use std::net::{IpAddr, Ipv4Addr};

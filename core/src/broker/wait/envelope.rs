@@ -8,7 +8,11 @@ use crate::{
     error::ErrorCode,
     ids::{ConnectionId, RequestId},
     sorted::SortedMap,
+    wire::limits::PLAIN_FRAME_BYTES_MAX,
 };
+
+/// With its envelope it is a frame that a peer takes. A longer one would end the connection that other clients' requests are on.
+const ANSWER_BYTES_MAX: u64 = PLAIN_FRAME_BYTES_MAX as u64 - 64;
 
 #[derive(Clone, Debug, Default)]
 pub(in crate::broker) struct Envelopes {
@@ -24,7 +28,10 @@ impl Envelopes {
     /// What the peer is answered when `handled` became of what was in its envelope. Anything else is left as it is.
     pub fn seal(&mut self, request: RequestId, handled: Handled) -> Handled {
         let told = match handled {
-            Handled::Reply(frame) if self.opened.contains_key(&request) => Ok(frame.to_bytes().slice(4..)),
+            Handled::Reply(frame) if self.opened.contains_key(&request) => match frame.len() <= ANSWER_BYTES_MAX {
+                true => Ok(frame.to_bytes().slice(4..)),
+                false => Err(ErrorCode::MessageTooLarge),
+            },
             // What would have cost a client its connection costs the peer nothing.
             Handled::Close(_) if self.opened.contains_key(&request) => Err(ErrorCode::InvalidRequest),
             other => return other,

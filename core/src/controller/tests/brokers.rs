@@ -66,6 +66,11 @@ fn registrations_that_cannot_be_are_refused() {
             BrokerRegistrationRequest { directories: vec![DirectoryId(uuid(2)); 2], ..broker(2) },
             ErrorCode::InvalidRegistration,
         ),
+        (BrokerRegistrationRequest { broker: BrokerId(-1), ..broker(2) }, ErrorCode::InvalidRegistration),
+        (
+            BrokerRegistrationRequest { rack: Some("r".repeat(17_000).into()), ..broker(2) },
+            ErrorCode::InvalidRegistration,
+        ),
         (BrokerRegistrationRequest { features: vec![], ..broker(2) }, ErrorCode::InvalidRegistration),
         (
             BrokerRegistrationRequest { features: supported_features()[..1].to_vec(), ..broker(2) },

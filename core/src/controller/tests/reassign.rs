@@ -161,3 +161,16 @@ fn who_led_last_does_not_lead_once_it_is_no_replica() {
     cluster.unfence(1);
     assert_eq!(cluster.state(topic, 0).0, Some(1));
 }
+
+/// A broker is fenced in one batch.
+#[test]
+fn a_partition_has_few_replicas_even_while_it_moves() {
+    let mut cluster = Cluster::of(31);
+    let all = Vec::from_iter(1..=31);
+    cluster.assigned("t", &[&all[..1]]);
+    assert_eq!(error(&reassign(&mut cluster, Some(&all))), ErrorCode::PolicyViolation);
+    assert_eq!(error(&reassign(&mut cluster, Some(&all[1..]))), ErrorCode::PolicyViolation);
+    assert_eq!(reassign(&mut cluster, Some(&all[..30])), Ok(()));
+    let placed = |factor| crate::controller::placement::place(cluster.image(), &mut Rng::new(1), 1, factor).map(|_| ());
+    assert_eq!((placed(30), error(&placed(31))), (Ok(()), ErrorCode::PolicyViolation));
+}

@@ -74,3 +74,16 @@ fn an_envelope_holds_what_is_forwarded_and_who_asks() {
         assert_eq!(request.err(), Some(error));
     }
 }
+
+#[test]
+fn an_answer_that_no_peer_would_read_is_an_error_of_its_envelope() {
+    let letter = Letter { frame: create_topics(7, 77), host: [10, 0, 0, 7].into() };
+    let (outer, _) = opened(letter.clone(), |_| {});
+    let errand = Errand::Forward(RequestId(9), letter);
+    let mut envelopes = crate::broker::wait::envelope::Envelopes::default();
+    envelopes.on_opened(outer);
+    let answer = Handled::Reply(Bytes::from(vec![0; 16 << 20]).into());
+    let Handled::Reply(frame) = envelopes.seal(outer.request, answer) else { panic!("no answer") };
+    let (_, body) = errand.split(frame.to_bytes().slice(4..)).unwrap();
+    assert_eq!(errand.read(body).err(), Some(Lost::Refused(ErrorCode::MessageTooLarge)));
+}
