@@ -176,6 +176,7 @@ impl LiveCluster {
     /// With configs by Kafka's names.
     #[wasm_bindgen(js_name = openProducer)]
     pub fn open_producer(&self, client_id: String, configs: JsValue) -> Result<LiveProducer, JsValue> {
+        self.0.check_writable()?;
         let (world, bootstrap) = self.0.for_clients()?;
         Ok(LiveProducer::open(world, bootstrap, client_id, configs)?)
     }

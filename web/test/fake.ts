@@ -389,6 +389,10 @@ export class FakeDoor implements ClusterDoor {
     return cluster;
   }
 
+  async list(): Promise<string[]> {
+    return [...new Set(this.started.map(({ cluster }) => cluster.name))].filter(name => !this.deleted.includes(name));
+  }
+
   async delete(name?: string): Promise<void> {
     this.deleted.push(name);
   }

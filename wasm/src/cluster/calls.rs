@@ -143,7 +143,7 @@ impl Cluster {
         refusal
     }
 
-    pub(super) fn check_writable(&self) -> Result<(), Refusal> {
+    pub(crate) fn check_writable(&self) -> Result<(), Refusal> {
         match self.is_read_only() {
             true => Err(Refusal::new("read-only", "this is a snapshot, which nothing can be written to")),
             false => Ok(()),

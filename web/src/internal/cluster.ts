@@ -10,6 +10,7 @@ export type RunningCluster = Omit<Cluster, 'deleteRecords' | 'bootstrap' | 'kill
 
 export interface ClusterDoor {
   start(options?: ClusterOptions): Promise<RunningCluster>;
+  list(): Promise<string[]>;
   delete(name?: string): Promise<void>;
   import(file: Blob, options?: ImportOptions): Promise<RunningCluster>;
 }

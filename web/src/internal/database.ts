@@ -1,4 +1,4 @@
-/** Removing a cluster, which needs no engine: nobody may have it open, and then its databases go. */
+/** Listing and removing clusters, which needs no engine. To be removed nobody may have it open, and then its databases go. */
 
 import { OttlaError } from '../public/error.js';
 import { invalid } from './given.js';
@@ -45,6 +45,15 @@ export async function removeCluster(name: string): Promise<void> {
     if (error instanceof OttlaError) throw error;
     throw new OttlaError('in-use', `'${name}' is open in another tab`);
   }
+}
+
+export async function listClusters(): Promise<string[]> {
+  if (typeof indexedDB === 'undefined') throw new OttlaError('no-storage');
+  const all = await indexedDB.databases().catch((error: unknown) => {
+    throw new OttlaError('no-storage', String(error));
+  });
+  const names = all.flatMap(({ name = '' }) => /^ottla-([a-z0-9-]+)(\.\d)?$/.exec(name)?.[1] ?? []);
+  return [...new Set(names)].sort();
 }
 
 function lockOf(name: string): string {

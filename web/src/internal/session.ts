@@ -12,6 +12,7 @@
 
 import { Changing } from './changing.js';
 import type { ClusterDoor, RunningCluster } from './cluster.js';
+import { Copies } from './copies.js';
 import { failureOf, type Failure } from './failure.js';
 import { Live } from './live.js';
 import { Notices } from './notices.js';
@@ -33,6 +34,15 @@ export interface Job {
   kind: 'export' | 'import';
   done: number;
   total: number;
+  /** Missing where it has to be seen through. */
+  giveUp?: () => void;
+}
+
+/** A cluster that made way for an import. */
+export interface SetAside {
+  name: string;
+  clusterId: string;
+  file: Blob;
 }
 
 export class Session extends Changing {
@@ -42,6 +52,9 @@ export class Session extends Changing {
   readonly movements = new PointerSource();
   life: Life = { at: 'starting', done: 0, total: 0 };
   job: Job | undefined;
+  /** The cluster that could not be put back after an import had failed: there may be no other copy of it. */
+  setAside: SetAside | undefined;
+  readonly copies: Copies;
   /** The topic all of the page's topic screens are about. */
   selected: string | undefined;
   /** Where the first lesson is found; missing where there are none. */
@@ -71,6 +84,7 @@ export class Session extends Changing {
   ) {
     super();
     this.#options = options;
+    this.copies = new Copies(door, options.name, this.notices);
     this.ready = new Promise(answered => (this.#answered = answered));
     this.live.watch(() => this.#keepSelection());
   }
@@ -100,6 +114,11 @@ export class Session extends Changing {
 
   async start(open: ClusterOptions['open'] = 'exclusive'): Promise<void> {
     await this.#begin(onRecovery => this.door.start({ ...this.#options, open, onRecovery }));
+  }
+
+  /** One of `copies`. */
+  async startCopy(name: string): Promise<void> {
+    await this.#begin(onRecovery => this.door.start({ ...this.options, name, onRecovery }));
   }
 
   select(topic: string | undefined, record?: RecordPlace): void {
@@ -178,29 +197,53 @@ export class Session extends Changing {
     }
   }
 
-  /** Replaces the cluster by the file's. Where that fails, the cluster is as it was. */
+  /** Replaces the cluster by the file's. Where that fails, the cluster is as it was, or else `setAside`. */
   async import(file: Blob): Promise<void> {
     if (this.job) return;
     // The engine would refuse it too, but only after what is in memory has ended.
     if (this.options.storage === 'memory') return this.notices.failed({ code: 'no-storage' });
-    this.#work({ kind: 'import', done: 0, total: file.size });
-    const clusterId = this.cluster?.clusterId;
-    const replaceBy = async (by: Blob) => {
-      await this.#end();
-      await this.#begin(onRecovery => this.door.import(by, { ...this.#options, replace: true, onRecovery }));
-    };
+    const giving = new AbortController();
+    this.#work({ kind: 'import', done: 0, total: file.size, giveUp: () => giving.abort() });
     try {
       // That a file has no room, or holds logs that do not open, shows only once the cluster has made way for it.
-      const before = this.live.topics.length > 0 ? await this.cluster?.export().catch(() => undefined) : undefined;
-      await replaceBy(file);
+      const before = await this.#asFile();
+      await this.#replaceBy(file, giving.signal);
       if (this.life.at === 'running') return this.notices.say('notice.imported');
-      if (this.life.at !== 'failed') return;
-      this.notices.failed(this.life.failure);
+      this.#work({ kind: 'import', done: 0, total: 0 });
+      if (this.life.at === 'failed') this.notices.failed(this.life.failure);
+      await this.#putBack(before, giving.signal.aborted);
+    } catch (error) {
+      this.notices.failed(failureOf(error));
+      await this.#end();
       await this.start();
-      if (before && this.cluster?.clusterId !== clusterId) await replaceBy(before);
     } finally {
       this.#work(undefined);
     }
+  }
+
+  /** With all that it has ever acknowledged: its brokers are ended first. Nothing of one that nobody would miss. */
+  async #asFile(): Promise<SetAside | undefined> {
+    const cluster = this.cluster;
+    if (!cluster || this.live.topics.length === 0) return undefined;
+    this.movements.stop();
+    for (let broker = 1; broker <= cluster.brokers; broker++) await cluster.killBroker(broker);
+    return { name: cluster.name, clusterId: cluster.clusterId, file: await cluster.export() };
+  }
+
+  async #replaceBy(file: Blob, signal?: AbortSignal): Promise<void> {
+    await this.#end();
+    const options = { ...this.#options, replace: true, ...(signal ? { signal } : {}) };
+    await this.#begin(onRecovery => this.door.import(file, { ...options, onRecovery }));
+  }
+
+  /** `isGivenUp`: what is stored may be what never started. */
+  async #putBack(before: SetAside | undefined, isGivenUp: boolean): Promise<void> {
+    if (!isGivenUp) await this.start();
+    if (!before) return isGivenUp ? this.reset() : undefined;
+    const isBack = () => this.cluster?.clusterId === before.clusterId;
+    // Whoever has taken it meanwhile keeps it.
+    if (!isBack() && this.life.at !== 'in-use') await this.#replaceBy(before.file);
+    if (!isBack()) this.setAside = before;
   }
 
   /** After a storage failure: opens the log dir once more without losing the page. */
@@ -229,6 +272,7 @@ export class Session extends Changing {
       });
       if (turn !== this.#turn) return void cluster.stop();
       this.#options = { ...this.options, name: cluster.name };
+      if (this.setAside?.clusterId === cluster.clusterId) this.setAside = undefined;
       this.#enter({ at: 'running', cluster });
       this.live.follow(cluster, topics);
       this.#selectWanted();
@@ -283,6 +327,7 @@ export class Session extends Changing {
 
   #enter(life: Life): void {
     this.life = life;
+    if (life.at === 'in-use' || life.at === 'running') void this.copies.look();
     this.changed();
   }
 

@@ -2,7 +2,7 @@
 
 import { RawConnection } from '../internal/connection.js';
 import type { Engine } from '../internal/engine.js';
-import { expectRelease, released, removeCluster } from '../internal/database.js';
+import { expectRelease, listClusters, released, removeCluster } from '../internal/database.js';
 import { Clients } from '../internal/clients.js';
 import { checkNames, checkRecords, checkTopic, RECORD, type Names } from '../internal/given.js';
 import type { About } from '../internal/protocol.js';
@@ -70,6 +70,11 @@ export class Cluster implements AsyncDisposable {
   static async start(options: ClusterOptions = {}): Promise<Cluster> {
     checkNames('options', options, OPTIONS);
     return Cluster.#open('start', [], options);
+  }
+
+  /** The names of the clusters that this origin has stored, whether they are open or not. */
+  static async list(): Promise<string[]> {
+    return listClusters();
   }
 
   /** Removes a cluster and all it holds. It must not be open in any tab. */

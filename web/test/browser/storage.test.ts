@@ -109,6 +109,8 @@ describe.each(BROWSERS)('in %s', (browserName, start) => {
     await second.has('.banner', 'Nothing can be written');
     const refusal = `return ottla.cluster.produce({ topic: 'shared', partition: 0, records: [{ value: 'x' }] }).then(() => '', error => error.code)`;
     expect(await second.look(refusal)).toBe('read-only');
+    const connecting = `return new ottla.cluster.client.Kafka().producer().connect().then(() => '', error => error.code)`;
+    expect(await second.look(connecting)).toBe('read-only');
     expect(await second.look(ALL_BYTES, 'shared')).toEqual(before);
 
     // Firefox calls it an error when a page is left while its screen is on the way.
@@ -119,7 +121,21 @@ describe.each(BROWSERS)('in %s', (browserName, start) => {
     expect(await second.look(ALL_BYTES, 'shared')).toEqual(before);
     await second.look(`await ottla.cluster.produce({ topic: 'shared', partition: 0, records: [{ value: 'x' }] })`);
     expect(await tab.look(ALL_BYTES, 'shared')).toEqual(before);
+
+    await second.has('.cluster');
+    await second.driver.reload();
+    await second.click('button', 'Go on with default-copy-1');
+    await second.has('.cluster-state', 'default-copy-1');
+    expect(await second.look(ALL_BYTES, 'shared')).toHaveLength(before.length + 1);
     expect(second.errors).toEqual([]);
+  });
+
+  test('a copy that a closed tab has left is shown, and deleted', async () => {
+    await tab.show('storage');
+    await tab.click('#copies button', 'Delete default-copy-1');
+    await tab.click('dialog button.danger');
+    await tab.has('.notice', 'Copy default-copy-1 deleted');
+    expect(await tab.look('return ottla.cluster.constructor.list()')).toEqual(['default']);
   });
 
   test('exported, deleted and imported, it is the same byte for byte', async () => {

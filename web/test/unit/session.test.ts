@@ -147,6 +147,58 @@ test('a file that fails after the cluster has made way for it leaves the cluster
   expect(session.notices.shown).toMatchObject([{ kind: 'failed', failure: { code: 'no-room' } }]);
 });
 
+describe('a cluster that makes way for a file', () => {
+  /** With a topic. Whatever starts without a file is another cluster. */
+  async function inTheWay(): Promise<{ session: Session; door: FakeDoor; start: FakeDoor['start'] }> {
+    const { session, door } = await started();
+    await session.cluster!.createTopic({ name: 'kept' });
+    await session.live.lookAtTopics();
+    const start = door.start.bind(door);
+    door.start = async options => Object.assign(await start(options), { clusterId: 'a new one' });
+    return { session, door, start };
+  }
+
+  test('acknowledges nothing once it is exported', async () => {
+    const { session } = await inTheWay();
+    const [kill, exported] = [vi.spyOn(session.cluster!, 'killBroker'), vi.spyOn(session.cluster!, 'export')];
+    await session.import(new Blob(['x']));
+    expect(kill.mock.calls).toEqual([[1], [2], [3]]);
+    expect(kill.mock.invocationCallOrder[2]).toBeLessThan(exported.mock.invocationCallOrder[0]!);
+  });
+
+  test('does not where it cannot be exported', async () => {
+    const { session, door } = await inTheWay();
+    vi.spyOn(session.cluster!, 'export').mockRejectedValue(new FakeError('no-storage'));
+    const imported = vi.spyOn(door, 'import');
+    await session.import(new Blob(['x']));
+    expect([imported.mock.calls.length, session.life.at]).toEqual([0, 'running']);
+    expect(session.notices.shown).toMatchObject([{ kind: 'failed', failure: { code: 'no-storage' } }]);
+  });
+
+  test('is set aside where it cannot be put back, until it runs again', async () => {
+    const { session, door, start } = await inTheWay();
+    door.import = () => Promise.reject(new FakeError('no-room'));
+    await session.import(new Blob(['too large']));
+    await session.start();
+    expect(await session.setAside?.file.text()).toBe('tar');
+    door.import = (_, options) => start(options);
+    await session.import(session.setAside!.file);
+    expect(session.setAside).toBeUndefined();
+  });
+
+  test('is put back when an import that never ends is given up', async () => {
+    const { session, door, start } = await inTheWay();
+    door.import = async (file, options = {}) => {
+      if ((await file.text()) === 'tar') return start(options);
+      session.job!.giveUp!();
+      throw new FakeError(options.signal?.aborted ? 'aborted' : 'it was not told');
+    };
+    await session.import(new Blob(['elects nobody']));
+    expect([session.cluster?.clusterId, door.started.length]).toEqual(['AAAAAAAAAAAAAAAAAAAAAA', 2]);
+    expect(session.notices.shown).toMatchObject([{ kind: 'failed', failure: { code: 'aborted' } }]);
+  });
+});
+
 test('the selected topic is one that exists', async () => {
   const { session } = await started();
   const cluster = session.cluster!;

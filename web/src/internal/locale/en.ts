@@ -84,6 +84,11 @@ export const en = {
   'life.starting': 'Starting the cluster',
   'life.starting.words': 'Loading the engine, opening the log dirs, electing a controller.',
   'life.recovering': 'Checking the logs: {done} of {total}.',
+  'life.give-up': 'Give up the import',
+  'life.set-aside': 'The import failed, and your cluster is not back',
+  'life.set-aside.words':
+    'This tab may hold the only copy of it, until it is closed or reloaded. Save it now, and import that file later.',
+  'life.set-aside.save': 'Save the cluster as a file',
   'life.start': 'Start again',
   'life.failed': 'The cluster could not start',
   'life.ended': 'The cluster has stopped',
@@ -91,11 +96,12 @@ export const en = {
   'life.deleted.words': 'Nothing of it is left in this browser.',
   'life.reopen': 'Open the log dir again',
   'life.read-only-view':
-    'You are looking at the cluster as it was when this tab opened it. Nothing can be written from here.',
+    'You are looking at the cluster as it was when this tab opened it. Nothing can be written to it from here: what the console or your code sends is not kept.',
   'in-use.title': 'This cluster is open in another tab',
   'in-use.words':
     'Only one tab can write to it. Open a copy that is this tab’s own, look at it without writing, or close the other tab and try again.',
   'in-use.copy': 'Open a copy',
+  'in-use.earlier': 'Go on with {name}',
   'in-use.read-only': 'Read only',
   'in-use.again': 'Try again',
   'ended.stopped': 'It was shut down cleanly. Everything that was acknowledged is stored.',
@@ -118,6 +124,7 @@ export const en = {
   'notice.configured': 'Settings of {topic} saved.',
   'notice.produced': 'Record stored in {topic}, partition {partition}.',
   'notice.exported': 'Cluster exported: {size}.',
+  'notice.copy-deleted': 'Copy {name} deleted.',
   'notice.imported': 'Cluster imported.',
   'notice.reopened': 'The log dir is open again.',
   'notice.broker-kill': 'Broker {broker} killed.',

@@ -1,14 +1,36 @@
 /** What stands in the page's place while no cluster runs, and what a broker without its storage asks for. */
 
 import { html, nothing } from 'lit';
+import type { Changing } from '../changing.js';
 import { size } from '../format.js';
 import { text, textIfKnown } from '../locale.js';
 import { deleteCluster } from './delete-cluster.js';
 import { failureWords, shownText } from './fragments.js';
+import { saveCluster } from './save-cluster.js';
 import { Screen } from './screen.js';
 
 export class LifeScreen extends Screen {
+  protected override sources(): Changing[] {
+    return [...super.sources(), this.session.copies];
+  }
+
   override render() {
+    return html`${this.#setAside()}${this.#life()}`;
+  }
+
+  #setAside() {
+    const { setAside, notices } = this.session;
+    if (!setAside) return nothing;
+    return html`<section class="banner alarm" id="set-aside" role="alert" aria-labelledby="set-aside-title">
+      <h2 id="set-aside-title">${text('life.set-aside')}</h2>
+      <p>${text('life.set-aside.words')}</p>
+      <p class="buttons">
+        <button class="primary" @click=${() => saveCluster(setAside, notices)}>${text('life.set-aside.save')}</button>
+      </p>
+    </section>`;
+  }
+
+  #life() {
     const { life } = this.session;
     switch (life.at) {
       case 'running':
@@ -41,6 +63,7 @@ export class LifeScreen extends Screen {
 
   #starting(done: number, total: number) {
     const isRecovering = total > 0;
+    const giveUp = this.session.job?.giveUp;
     return html`<section class="card" aria-labelledby="life-title">
       <h2 id="life-title">${text('life.starting')}</h2>
       <p>
@@ -51,6 +74,7 @@ export class LifeScreen extends Screen {
         max=${isRecovering ? total : nothing}
         value=${isRecovering ? done : nothing}
       ></progress>
+      ${giveUp ? html`<p class="buttons"><button id="give-up" @click=${giveUp}>${text('life.give-up')}</button></p>` : nothing}
     </section>`;
   }
 
@@ -65,6 +89,9 @@ export class LifeScreen extends Screen {
   }
 
   #inUse() {
+    const copies = this.session.copies.names;
+    const earlier = (name: string) =>
+      html`<button class="copy" @click=${() => this.session.startCopy(name)}>${text('in-use.earlier', { name })}</button>`;
     return html`<section class="card" role="dialog" aria-labelledby="life-title" aria-describedby="in-use-words">
       <h2 id="life-title">${text('in-use.title')}</h2>
       <p id="in-use-words">${text('in-use.words')}</p>
@@ -73,6 +100,7 @@ export class LifeScreen extends Screen {
         <button @click=${() => this.session.start('read-only')}>${text('in-use.read-only')}</button>
         <button @click=${() => this.session.start()}>${text('in-use.again')}</button>
       </p>
+      ${copies.length > 0 ? html`<p class="buttons">${copies.map(earlier)}</p>` : nothing}
     </section>`;
   }
 

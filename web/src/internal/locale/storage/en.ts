@@ -25,5 +25,9 @@ export const storageEn = {
   'storage.reset': 'Reset',
   'storage.reset.title': 'Reset the cluster?',
   'storage.reset.words': 'Every topic and record is deleted, and an empty cluster starts.',
+  'storage.copies': 'Other tabs have made copies of this cluster, which take room too.',
+  'storage.copy.delete': 'Delete {name}',
+  'storage.copy.title': 'Delete the copy {name}?',
+  'storage.copy.words': 'Its topics and records are deleted from this browser. The cluster of this tab stays as it is.',
   'storage.words': 'Records are stored unencrypted, for every page of this site to see.',
 } as const;

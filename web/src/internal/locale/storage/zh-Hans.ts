@@ -27,5 +27,9 @@ export const storageZhHans: Record<keyof typeof storageEn, Message> = {
   'storage.reset': '重置',
   'storage.reset.title': '重置集群？',
   'storage.reset.words': '所有主题和消息都会被删除，然后启动一个空集群。',
+  'storage.copies': '其他标签页创建过这个集群的副本，它们也占用空间。',
+  'storage.copy.delete': '删除 {name}',
+  'storage.copy.title': '删除副本 {name}？',
+  'storage.copy.words': '它的主题和消息会从这个浏览器中删除。本标签页的集群保持不变。',
   'storage.words': '消息以未加密的形式存储，本站的每个页面都能看到。',
 };

@@ -1,10 +1,12 @@
 /** Where the records lie, how much room they take, whether they are kept, and the file they fit in. */
 
 import { html, nothing } from 'lit';
+import type { Changing } from '../../changing.js';
 import { number, size } from '../../format.js';
 import { text } from '../../locale.js';
 import { deleteCluster } from '../delete-cluster.js';
 import { confirm } from '../dialog.js';
+import { saveCluster } from '../save-cluster.js';
 import { Screen } from '../screen.js';
 
 const LOOK_EVERY = 2_000;
@@ -24,6 +26,10 @@ export class StoragePanel extends Screen {
   override disconnectedCallback(): void {
     super.disconnectedCallback();
     clearInterval(this.#timer);
+  }
+
+  protected override sources(): Changing[] {
+    return [...super.sources(), this.session.copies];
   }
 
   override render() {
@@ -53,6 +59,7 @@ export class StoragePanel extends Screen {
             </p>`
             : nothing
         }
+        ${this.#copies()}
         ${durability ? html`<p class="quiet-words" id="durability">${text(`storage.durability.${durability}`)}</p>` : nothing}
         <p class="quiet-words">${text('storage.words')}</p>
       </section>
@@ -90,6 +97,24 @@ export class StoragePanel extends Screen {
     </dl>`;
   }
 
+  #copies() {
+    const others = this.session.copies.names.filter(name => name !== this.session.cluster?.name);
+    if (others.length === 0) return nothing;
+    const button = (name: string) =>
+      html`<button class="small danger" @click=${() => this.#deleteCopy(name)}>${text('storage.copy.delete', { name })}</button>`;
+    return html`<p class="quiet-words">${text('storage.copies')}</p>
+      <p class="buttons" id="copies">${others.map(button)}</p>`;
+  }
+
+  async #deleteCopy(name: string): Promise<void> {
+    const question = {
+      title: text('storage.copy.title', { name }),
+      words: text('storage.copy.words'),
+      yes: text('storage.copy.delete', { name }),
+    };
+    if (await confirm(this, question)) await this.session.copies.delete(name);
+  }
+
   #keptWords() {
     if (this.session.cluster?.storage === 'memory') return text('storage.kept.memory');
     if (this.#isPersisted === undefined) return text('storage.kept.unknown');
@@ -109,6 +134,7 @@ export class StoragePanel extends Screen {
 
   async #look(): Promise<void> {
     if (document.hidden || !navigator.storage) return;
+    void this.session.copies.look();
     try {
       const { usage, quota } = await navigator.storage.estimate();
       this.#usage = usage;
@@ -129,13 +155,7 @@ export class StoragePanel extends Screen {
   #export = async () => {
     const name = this.session.cluster?.name ?? 'cluster';
     const file = await this.session.export();
-    if (!file) return;
-    const link = document.createElement('a');
-    link.href = URL.createObjectURL(new Blob([file], { type: 'application/x-tar' }));
-    link.download = `ottla-${name}.tar`;
-    link.click();
-    setTimeout(() => URL.revokeObjectURL(link.href), 60_000);
-    this.session.notices.say('notice.exported', { size: size(file.size) });
+    if (file) saveCluster({ name, file }, this.session.notices);
   };
 
   #pick = () => this.querySelector<HTMLInputElement>('#import-file')?.click();
