@@ -14,7 +14,7 @@ pub mod varint;
 
 pub use batch::Batch;
 pub use builder::{BatchBuilder, ProducerStamp};
-pub use check::{BatchLimits, Checked};
+pub use check::{BatchLimits, Checked, STORED_BYTES_MAX};
 pub use compression::DECOMPRESSED_BYTES_MAX;
 pub use error::BatchError;
 pub use header::{BatchHeader, HEADER_BYTES};

@@ -13,7 +13,7 @@ use crate::{
     error::ErrorCode,
     ids::*,
     log::{ColdRange, Log, LogDir, Read},
-    record::{Batch, BatchError, DECOMPRESSED_BYTES_MAX, internal::TransactionMarker},
+    record::{Batch, BatchError, STORED_BYTES_MAX, internal::TransactionMarker},
     replica::Partition,
     time::Instant,
     turn::Turn,
@@ -98,7 +98,7 @@ impl<S: Shard> Loader<S> {
                 read.into_iter().for_each(|read| self.know(header.base_offset, read));
             } else {
                 let producer = header.is_transactional().then_some((header.producer_id, header.producer_epoch));
-                for record in batch.records(DECOMPRESSED_BYTES_MAX)? {
+                for record in batch.records(STORED_BYTES_MAX)? {
                     let record = record?;
                     let key = record.key.unwrap_or_default();
                     // One that cannot be read is of a Kafka to come: this coordinator cannot know what it says.

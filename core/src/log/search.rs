@@ -11,7 +11,7 @@ use super::{
 use crate::{
     error::ErrorCode,
     ids::Offset,
-    record::{Batch, BatchHeader, DECOMPRESSED_BYTES_MAX},
+    record::{Batch, BatchHeader, STORED_BYTES_MAX},
     time::Timestamp,
 };
 
@@ -87,7 +87,7 @@ fn find_in(
         return None;
     }
     let leader_epoch = header.partition_leader_epoch;
-    let records = batch()?.records(DECOMPRESSED_BYTES_MAX).ok()?;
+    let records = batch()?.records(STORED_BYTES_MAX).ok()?;
     let first =
         records.map_while(Result::ok).find(|record| record.timestamp >= at_or_after && record.offset >= from)?;
     Some(TimestampSearch::Found { timestamp: first.timestamp, offset: first.offset, leader_epoch })

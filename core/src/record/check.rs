@@ -1,11 +1,17 @@
 //! The broker's one walk over a batch (`LogValidator`).
 
-use super::{Batch, BatchError, BatchHeader, Compression, TimestampType, records::RecordHead, varint::Reader};
+use super::{
+    Batch, BatchError, BatchHeader, Compression, DECOMPRESSED_BYTES_MAX, TimestampType, records::RecordHead,
+    varint::Reader,
+};
 use crate::{ids::Offset, time::Timestamp};
 
 /// Records and headers of one batch together. Each may be a few bytes in it, and is a hundred for who reads it: the cleaner,
 /// a search by time (P3).
 const PARTS_MAX: usize = 1_000_000;
+/// What the records of a batch in a log may be. They can be more than was taken: where compaction sets a delete horizon, each
+/// record's time is counted from that, in up to ten bytes more.
+pub const STORED_BYTES_MAX: usize = DECOMPRESSED_BYTES_MAX + 10 * PARTS_MAX;
 
 /// How much a batch may cost.
 #[derive(Clone, Copy, Debug)]

@@ -50,6 +50,11 @@ impl Records {
         }
     }
 
+    /// Of all of them, decompressed.
+    pub fn bytes(&self) -> usize {
+        self.bytes.len()
+    }
+
     fn read(&self, records: &mut Reader<'_>) -> Option<Record> {
         let (head, mut reader) = RecordHead::read(records)?;
         let slice = |field| self.bytes.slice_ref(field);

@@ -3,7 +3,7 @@
 use ottla_core::{
     client::reply::{ConfigEntry, ConfigSource, Fetched, FoundOffset, RecordMetadata},
     error::ErrorCode,
-    record::{Batch, BatchBuilder, Compression, Record, TimestampType},
+    record::{Batch, BatchBuilder, Compression, Record, STORED_BYTES_MAX, TimestampType},
 };
 use ottla_js::{error::Refusal, value::to_js};
 use serde::Serialize;
@@ -11,8 +11,6 @@ use wasm_bindgen::JsValue;
 
 use super::{bytes_or_null, date};
 
-/// Records of one batch take no more than this when they are decompressed.
-const BATCH_BYTES_MAX: usize = 64 * 1024 * 1024;
 /// An answer ends behind the batch with which so much was decompressed: a megabyte of them may hold gigabytes.
 const UNPACKED_BYTES_MAX: usize = 16 * 1024 * 1024;
 /// What JavaScript takes for a header beside its bytes, about.
@@ -109,7 +107,7 @@ impl JsBatch {
         let corrupt =
             |why: ottla_core::record::BatchError| Refusal::kafka(ErrorCode::CorruptMessage, Some(why.to_string()));
         let header = batch.header();
-        let records = batch.records(BATCH_BYTES_MAX).map_err(corrupt)?;
+        let records = batch.records(STORED_BYTES_MAX).map_err(corrupt)?;
         let compression = header.compression().map_err(corrupt)?;
         let records = records.map(|record| {
             let record = record?;

@@ -11,7 +11,7 @@
 //! - 2 whether every end of a transaction raises the producer's epoch (KIP-1228)
 //!
 //! Differs from Kafka
-//! - Nothing a client can see.
+//! - While more than 64 MiB wait for storage a marker is REQUEST_TIMED_OUT, and its coordinator sends it again.
 
 use std::sync::Arc;
 
@@ -29,6 +29,7 @@ use crate::{
     broker::{
         Topics,
         groups::Groups,
+        handlers::QUEUED_BYTES_MAX,
         wait::produce::{AppendAnswer, Awaited, ParkedProduce, ProduceWaits},
     },
     config::topic::OFFSETS_TOPIC,
@@ -111,6 +112,10 @@ impl Topics {
         groups: &mut Groups,
     ) -> Result<(TopicPartition, Offset), ErrorCode> {
         let id = self.readable(topic, index)?.id();
+        // P3: a request may have any number for one log, and each may roll it, with a snapshot of all producers before it.
+        if self.dir.queued_bytes() > QUEUED_BYTES_MAX {
+            return Err(ErrorCode::RequestTimedOut);
+        }
         // Whoever reads the log for its groups would have to begin anew.
         let coordinator = match topic == OFFSETS_TOPIC {
             true => Some(groups.coordinator_of(id).map_err(|_| ErrorCode::NotLeaderOrFollower)?),

@@ -222,6 +222,23 @@ fn a_list_of_partitions_that_costs_far_more_to_answer_is_bounded() {
 }
 
 #[test]
+fn markers_that_each_roll_a_log_queue_no_more_than_a_produce_may() {
+    use write_txn_markers_request::{WritableTxnMarker, WritableTxnMarkerTopic};
+    let mut broker = TestBroker::new();
+    broker.with_topic("t", 1, &[("segment.bytes", "100")]);
+    let topic =
+        with(|topic: &mut WritableTxnMarkerTopic| (topic.name, topic.partition_indexes) = ("t".into(), vec![0]));
+    let marker =
+        |id| with(|marker: &mut WritableTxnMarker| (marker.producer_id, marker.topics) = (id, vec![topic.clone()]));
+    let request = with(|request: &mut WriteTxnMarkersRequest| request.markers = (0..2_000).map(marker).collect());
+    broker.ask_with_waits((Api::WriteTxnMarkers, 1), &request, |topics, turn, ask, request, waits| {
+        topics.on_write_txn_markers(turn, ask, &request, (&mut Groups::default(), &mut waits.produce))
+    });
+    assert_eq!(broker.topics.dir.queued_bytes() >> 20, handlers::QUEUED_BYTES_MAX >> 20);
+    assert_eq!(broker.refused().last(), Some(&ErrorCode::RequestTimedOut));
+}
+
+#[test]
 fn topics_that_cannot_be_created_are_not_tried_without_end() {
     let mut broker = TestBroker::new();
     broker.with_topic("a.......", 1, &[]);

@@ -31,11 +31,11 @@ impl TransactionCoordinator {
         if self.decided().get(id).is_some_and(|known| known.status.is_prepared()) {
             return Err(ErrorCode::ConcurrentTransactions);
         }
+        let known = self.of_producer(id, producer_id)?.in_epoch(epoch)?;
         // What is not appended yet would be written over.
         if self.decisions.iter().flat_map(|decision| &decision.records).any(|record| record.id == *id) {
             return Err(ErrorCode::ConcurrentTransactions);
         }
-        let known = self.of_producer(id, producer_id)?.in_epoch(epoch)?;
         let is_ongoing = known.status == Status::Ongoing;
         let mut value = known.clone();
         let mut has_news = !is_ongoing;

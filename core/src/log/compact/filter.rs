@@ -4,7 +4,7 @@ use super::keys::Keys;
 use crate::{
     ids::*,
     log::Log,
-    record::{Batch, BatchError, BatchHeader, DECOMPRESSED_BYTES_MAX, Record},
+    record::{Batch, BatchError, BatchHeader, Record, Records, STORED_BYTES_MAX},
     sorted::{SortedMap, SortedSet},
     time::Timestamp,
 };
@@ -31,6 +31,8 @@ pub(super) struct Filter {
     now: Timestamp,
     /// Until when tombstones stay that are seen for the first time.
     horizon: Timestamp,
+    /// Bytes of all records that were looked at, decompressed.
+    read_bytes: u64,
 }
 
 impl Filter {
@@ -47,6 +49,7 @@ impl Filter {
             producers: log.producers().iter().map(last).collect(),
             now,
             horizon,
+            read_bytes: 0,
         }
     }
 
@@ -54,11 +57,19 @@ impl Filter {
         self.known_to
     }
 
+    pub fn read_bytes(&self) -> u64 {
+        self.read_bytes
+    }
+
+    fn records(&mut self, batch: &Batch) -> Result<Records, BatchError> {
+        batch.records(STORED_BYTES_MAX).inspect(|records| self.read_bytes += records.bytes() as u64)
+    }
+
     /// Takes notice of a batch's keys, from `from` on. False: there is no room for all of them, and nothing behind it is known.
     pub fn learn(&mut self, batch: &Batch, from: Offset) -> Result<bool, BatchError> {
         let header = batch.header();
         if header.last_offset() >= from && !header.is_control() && !self.is_aborted(header) {
-            for record in batch.records(DECOMPRESSED_BYTES_MAX)? {
+            for record in self.records(batch)? {
                 let Record { offset, key, .. } = record?;
                 if offset >= from && key.is_some_and(|key| !self.keys.put(&key, offset)) {
                     self.known_to = offset;
@@ -85,7 +96,7 @@ impl Filter {
         }
         let mut kept = Vec::new();
         if !self.is_aborted(header) {
-            for record in batch.records(DECOMPRESSED_BYTES_MAX)? {
+            for record in self.records(batch)? {
                 let record = record?;
                 if self.stays(&record, header.delete_horizon()) {
                     kept.push(record);
@@ -114,7 +125,7 @@ impl Filter {
         }
         match header.delete_horizon() {
             None => {
-                let records = batch.records(DECOMPRESSED_BYTES_MAX)?.collect::<Result<Vec<_>, _>>()?;
+                let records = self.records(batch)?.collect::<Result<Vec<_>, _>>()?;
                 Ok(Left::Part(batch.with_only(&records, Some(self.horizon))?))
             }
             Some(horizon) if horizon <= self.now && !self.is_last_of_producer(header) => Ok(Left::Nothing),
