@@ -4,22 +4,26 @@ import { Changing } from './changing.js';
 import type { ClusterDoor } from './cluster.js';
 import { failureOf } from './failure.js';
 import type { Notices } from './notices.js';
+import type { ClusterOptions } from '../public/types.js';
 
 export class Copies extends Changing {
   names: string[] = [];
 
   constructor(
     private readonly door: ClusterDoor,
-    private readonly original = 'default',
+    private readonly original: ClusterOptions,
     private readonly notices: Notices,
   ) {
     super();
   }
 
   async look(): Promise<void> {
+    const { name: original = 'default', storage } = this.original;
+    // What is stored under its name is another cluster's.
+    if (storage === 'memory') return;
     // Where nothing can be stored there are none.
     const all = await this.door.list().catch(() => []);
-    const names = all.filter(name => name.startsWith(`${this.original}-copy-`));
+    const names = all.filter(name => name.startsWith(original) && /^(-copy-\d+)+$/.test(name.slice(original.length)));
     if (names.join() === this.names.join()) return;
     this.names = names;
     this.changed();

@@ -102,8 +102,14 @@ class Serving {
         return this.#start(args[0], progress);
       case 'import': {
         const [file, replace, options] = args;
-        const then = { start: () => this.#start(options, progress), signal: this.#killing.signal };
-        await importCluster(loaded(this.native), file, replace === true, options, then);
+        const start = () => {
+          progress(0, 0);
+          return this.#start(options, progress);
+        };
+        await importCluster(loaded(this.native), file, replace === true, options, {
+          start,
+          signal: this.#killing.signal,
+        });
         return this.#running().about();
       }
       case 'openBroker':

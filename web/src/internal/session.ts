@@ -84,7 +84,7 @@ export class Session extends Changing {
   ) {
     super();
     this.#options = options;
-    this.copies = new Copies(door, options.name, this.notices);
+    this.copies = new Copies(door, options, this.notices);
     this.ready = new Promise(answered => (this.#answered = answered));
     this.live.watch(() => this.#keepSelection());
   }
@@ -118,7 +118,9 @@ export class Session extends Changing {
 
   /** One of `copies`. */
   async startCopy(name: string): Promise<void> {
-    await this.#begin(onRecovery => this.door.start({ ...this.options, name, onRecovery }));
+    this.#options = { ...this.options, name };
+    await this.start();
+    if (this.life.at === 'in-use') this.#options = this.options;
   }
 
   select(topic: string | undefined, record?: RecordPlace): void {
@@ -202,18 +204,28 @@ export class Session extends Changing {
     if (this.job) return;
     // The engine would refuse it too, but only after what is in memory has ended.
     if (this.options.storage === 'memory') return this.notices.failed({ code: 'no-storage' });
-    const giving = new AbortController();
-    this.#work({ kind: 'import', done: 0, total: file.size, giveUp: () => giving.abort() });
+    this.#work({ kind: 'import', done: 0, total: file.size });
     try {
       // That a file has no room, or holds logs that do not open, shows only once the cluster has made way for it.
       const before = await this.#asFile();
-      await this.#replaceBy(file, giving.signal);
+      const giving = new AbortController();
+      let isStored = false;
+      await this.#replaceBy(file, giving.signal, () => {
+        isStored = true;
+        // Nobody can tell a large cluster from one that will never elect a controller.
+        this.#work({ kind: 'import', done: file.size, total: file.size, giveUp: () => giving.abort() });
+      });
       if (this.life.at === 'running') return this.notices.say('notice.imported');
       this.#work({ kind: 'import', done: 0, total: 0 });
       if (this.life.at === 'failed') this.notices.failed(this.life.failure);
-      await this.#putBack(before, giving.signal.aborted);
+      // Of a file that was not stored nothing stays: there is the cluster, or none. One that was is not started again.
+      if (!isStored) await this.start();
+      if (before) await this.#putBack(before);
+      else if (isStored) await this.reset();
     } catch (error) {
       this.notices.failed(failureOf(error));
+      // One that has died meanwhile is seen to as ever.
+      if (!this.cluster) return;
       await this.#end();
       await this.start();
     } finally {
@@ -230,20 +242,29 @@ export class Session extends Changing {
     return { name: cluster.name, clusterId: cluster.clusterId, file: await cluster.export() };
   }
 
-  async #replaceBy(file: Blob, signal?: AbortSignal): Promise<void> {
+  /** `onStored`: all of the file is, and its cluster starts. */
+  async #replaceBy(file: Blob, signal?: AbortSignal, onStored?: () => void): Promise<void> {
     await this.#end();
-    const options = { ...this.#options, replace: true, ...(signal ? { signal } : {}) };
-    await this.#begin(onRecovery => this.door.import(file, { ...options, onRecovery }));
+    await this.#begin(onProgress => {
+      const onRecovery = (done: number, total: number) => {
+        onStored?.();
+        onProgress(done, total);
+      };
+      return this.door.import(file, { ...this.#options, replace: true, onRecovery, ...(signal ? { signal } : {}) });
+    });
   }
 
-  /** `isGivenUp`: what is stored may be what never started. */
-  async #putBack(before: SetAside | undefined, isGivenUp: boolean): Promise<void> {
-    if (!isGivenUp) await this.start();
-    if (!before) return isGivenUp ? this.reset() : undefined;
+  async #putBack(before: SetAside): Promise<void> {
     const isBack = () => this.cluster?.clusterId === before.clusterId;
     // Whoever has taken it meanwhile keeps it.
     if (!isBack() && this.life.at !== 'in-use') await this.#replaceBy(before.file);
     if (!isBack()) this.setAside = before;
+  }
+
+  /** The visitor has saved it. */
+  forgetSetAside(): void {
+    this.setAside = undefined;
+    this.changed();
   }
 
   /** After a storage failure: opens the log dir once more without losing the page. */
@@ -272,7 +293,6 @@ export class Session extends Changing {
       });
       if (turn !== this.#turn) return void cluster.stop();
       this.#options = { ...this.options, name: cluster.name };
-      if (this.setAside?.clusterId === cluster.clusterId) this.setAside = undefined;
       this.#enter({ at: 'running', cluster });
       this.live.follow(cluster, topics);
       this.#selectWanted();

@@ -90,9 +90,15 @@ export class Cluster implements AsyncDisposable {
   }
 
   static #open(how: 'start' | 'import', args: unknown[], options: ClusterOptions): Promise<Cluster> {
-    const { wasm: _, signal: __, onRecovery: onProgress, ...plain } = options;
+    const { wasm: _, signal: __, onRecovery, ...plain } = options;
+    const { name = 'default' } = options;
     return inNewEngine('live', options, async engine => {
-      await released(options.name ?? 'default');
+      await released(name);
+      const onProgress = (done: number, total: number) => {
+        // An import that gets so far has the lock, and may be called off with it.
+        if (how === 'import') engine.onEnd = () => expectRelease(name);
+        onRecovery?.(done, total);
+      };
       return new Cluster(engine, (await engine.call(how, [...args, withoutUndefined(plain)], { onProgress })) as About);
     });
   }

@@ -30,7 +30,7 @@ export interface ClusterOptions {
    */
   config?: Record<string, string>;
   wasm?: URL | string | WebAssembly.Module | BufferSource;
-  /** Progress of opening, in bytes scanned. */
+  /** Progress of opening, in bytes scanned. An import tells 0 of 0 first, once all of its file is stored. */
   onRecovery?: (done: number, total: number) => void;
   signal?: AbortSignal;
 }

@@ -97,11 +97,6 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
     await tab.has('#give-up');
     expect(await violations(tab)).toEqual([]);
     await tab.screenshot(`import-hangs-${language}`);
-    // Its brokers have their Workers only when all of the file is stored.
-    await tab.until(
-      'its start',
-      `return (await navigator.locks.query()).held.some(({ name }) => name.includes('default.3'))`,
-    );
     await tab.tabTo('#give-up');
     await tab.driver.press('Enter');
     await isBack();
@@ -122,8 +117,9 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
     await tab.has('#set-aside');
     expect(await violations(tab)).toEqual([]);
     await tab.screenshot(`set-aside-${language}`);
-    await tab.tabTo('#set-aside button');
+    await tab.has('#set-aside button:focus');
     await tab.driver.press('Enter');
+    await tab.has('.notice[data-kind=done]', language === 'en' ? 'Cluster exported' : '集群已导出');
     await expect.poll(() => readdirSync(downloads), { timeout: 60_000 }).toEqual(['ottla-default.tar']);
 
     await tab.look('before.constructor.import = importing');
@@ -131,6 +127,8 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
     await tab.has('.storage');
     await tab.driver.upload('#import-file', join(downloads, 'ottla-default.tar'));
     await tab.until('the cluster', 'return ottla.cluster?.clusterId === of', id);
-    expect([await tab.look(END), await tab.look(`return root.querySelector('#set-aside')`)]).toEqual([end, null]);
+    expect(await tab.look(END)).toBe(end);
+    await tab.click('#set-aside button:not(.primary)');
+    await tab.until('the warning to go', `return !root.querySelector('#set-aside')`);
   });
 });

@@ -3,6 +3,7 @@
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
+import { violations } from './drive/axe.js';
 import { BROWSERS } from './drive/browsers.js';
 import { PAGE } from './drive/built.js';
 import type { Chromium } from './drive/chromium.js';
@@ -124,7 +125,11 @@ describe.each(BROWSERS)('in %s', (browserName, start) => {
 
     await second.has('.cluster');
     await second.driver.reload();
-    await second.click('button', 'Go on with default-copy-1');
+    await second.has('.copy', 'Go on with default-copy-1');
+    expect(await violations(second)).toEqual([]);
+    await second.screenshot('earlier-copy');
+    await second.tabTo('.copy');
+    await second.driver.press('Enter');
     await second.has('.cluster-state', 'default-copy-1');
     expect(await second.look(ALL_BYTES, 'shared')).toHaveLength(before.length + 1);
     expect(second.errors).toEqual([]);
@@ -132,6 +137,9 @@ describe.each(BROWSERS)('in %s', (browserName, start) => {
 
   test('a copy that a closed tab has left is shown, and deleted', async () => {
     await tab.show('storage');
+    await tab.has('#copies');
+    expect(await violations(tab)).toEqual([]);
+    await tab.screenshot('copies');
     await tab.click('#copies button', 'Delete default-copy-1');
     await tab.click('dialog button.danger');
     await tab.has('.notice', 'Copy default-copy-1 deleted');

@@ -45,6 +45,15 @@ describe('a second tab', () => {
     expect(door.deleted).toEqual([copy, copy]);
   });
 
+  test('deletes an earlier copy that does not open, and not the original', async () => {
+    const door = new FakeDoor();
+    door.refusals.push(new FakeError('in-use'), new FakeError('cannot-open'));
+    const { session } = await started(door);
+    await session.startCopy('default-copy-1');
+    await session.delete();
+    expect(door.deleted).toEqual(['default-copy-1']);
+  });
+
   test('or look without writing', async () => {
     const door = new FakeDoor();
     door.refusals.push(new FakeError('in-use'));
@@ -175,21 +184,23 @@ describe('a cluster that makes way for a file', () => {
     expect(session.notices.shown).toMatchObject([{ kind: 'failed', failure: { code: 'no-storage' } }]);
   });
 
-  test('is set aside where it cannot be put back, until it runs again', async () => {
+  test('is set aside where it cannot be put back, whatever runs later', async () => {
     const { session, door, start } = await inTheWay();
     door.import = () => Promise.reject(new FakeError('no-room'));
     await session.import(new Blob(['too large']));
     await session.start();
     expect(await session.setAside?.file.text()).toBe('tar');
     door.import = (_, options) => start(options);
-    await session.import(session.setAside!.file);
-    expect(session.setAside).toBeUndefined();
+    await session.import(new Blob(['an older export of it']));
+    expect(await session.setAside?.file.text()).toBe('tar');
   });
 
   test('is put back when an import that never ends is given up', async () => {
     const { session, door, start } = await inTheWay();
     door.import = async (file, options = {}) => {
       if ((await file.text()) === 'tar') return start(options);
+      expect(session.job!.giveUp).toBeUndefined();
+      options.onRecovery!(0, 0);
       session.job!.giveUp!();
       throw new FakeError(options.signal?.aborted ? 'aborted' : 'it was not told');
     };

@@ -89,6 +89,7 @@ export const en = {
   'life.set-aside.words':
     'This tab may hold the only copy of it, until it is closed or reloaded. Save it now, and import that file later.',
   'life.set-aside.save': 'Save the cluster as a file',
+  'life.set-aside.forget': 'It is saved: hide this',
   'life.start': 'Start again',
   'life.failed': 'The cluster could not start',
   'life.ended': 'The cluster has stopped',

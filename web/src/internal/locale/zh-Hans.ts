@@ -81,6 +81,7 @@ export const zhHans: Catalogue = {
   'life.set-aside': '导入失败，原来的集群未能恢复',
   'life.set-aside.words': '它可能只剩本标签页里的这一份，关闭或刷新页面后就会丢失。请现在保存，之后再导入该文件。',
   'life.set-aside.save': '把集群保存为文件',
+  'life.set-aside.forget': '已保存，不再显示',
   'life.start': '重新启动',
   'life.failed': '集群未能启动',
   'life.ended': '集群已停止',

@@ -41,6 +41,8 @@ export async function startFirefox(preferences: Record<string, unknown> = {}): P
       'intl.accept_languages': 'en-US',
       'browser.download.folderList': 2,
       'browser.download.dir': downloads,
+      // It would take the keyboard from the page.
+      'browser.download.alwaysOpenPanel': false,
       'browser.download.always_ask_before_handling_new_types': false,
       ...preferences,
     },
