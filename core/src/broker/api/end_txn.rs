@@ -10,6 +10,8 @@
 //!
 //! Differs from Kafka
 //! - A commit that comes after its transaction was aborted, as for lasting too long, is PRODUCER_FENCED; Kafka says INVALID_TXN_STATE.
+//! - Version 5 in the epoch before is PRODUCER_FENCED where the last end raised no epoch. Kafka takes it for a repeat of that end,
+//!   and gives a fenced producer the epoch of the one that has fenced it.
 //! - A producer whose transaction is aborted for it in its last epoch, 32766, is fenced; Kafka gives it another id.
 
 use std::sync::Arc;

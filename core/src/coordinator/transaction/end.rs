@@ -95,7 +95,9 @@ impl Transaction {
         if self.producer_id != producer_id && !has_next_id {
             return Err(ErrorCode::InvalidProducerIdMapping);
         }
-        let is_behind = has_next_id || (epoch < EPOCH_MAX && epoch + 1 == self.epoch);
+        // T4: an end that raised no epoch was of another producer, which was given this one.
+        let was_bumped = self.client_version >= 2;
+        let is_behind = has_next_id || (was_bumped && epoch < EPOCH_MAX && epoch + 1 == self.epoch);
         let is_same = self.status.is_committed() == Some(is_committed);
         match self.status {
             Status::Ongoing if epoch == self.epoch => Ok(Verdict::Ends),

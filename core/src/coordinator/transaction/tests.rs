@@ -142,6 +142,19 @@ fn a_transaction_begins_with_a_partition_and_is_over_when_all_of_them_know() {
     assert_eq!(bench.end(me, false, false), Err(ErrorCode::InvalidTxnState));
 }
 
+/// T4.
+#[test]
+fn an_end_that_raised_no_epoch_is_not_repeated_by_who_was_fenced() {
+    for is_committed in [true, false] {
+        let mut bench = Bench::new();
+        let [old, new] = [(); 2].map(|()| bench.init(None).unwrap());
+        bench.add(new, "a").unwrap();
+        bench.end(new, is_committed, false).unwrap();
+        bench.mark();
+        assert_eq!(bench.end(old, is_committed, true), Err(ErrorCode::ProducerFenced));
+    }
+}
+
 /// T4, T16: from the moment on at which somebody else was given the id, nothing of the one before has any effect.
 #[test]
 fn who_comes_fences_who_was_there() {

@@ -13,7 +13,7 @@ use kafka_wire::{
     txn_offset_commit_request::{TxnOffsetCommitRequestPartition, TxnOffsetCommitRequestTopic},
     write_txn_markers_request::{WritableTxnMarker, WritableTxnMarkerTopic},
 };
-use ottla_core::wire::Api;
+use ottla_core::{error::ErrorCode, wire::Api};
 
 use super::{
     Both, Side, compare,
@@ -114,6 +114,30 @@ fn in_order(told: &mut AddPartitionsToTxnResponse) {
     for topic in &mut told.results_by_topic_v3_and_below {
         topic.results_by_partition.sort_by_key(|row| row.partition_index);
     }
+}
+
+/// T4: the one in epoch 0 never had a transaction, and is told that it is committed.
+#[test]
+fn only_kafka_takes_the_end_of_a_fenced_producer_for_that_of_an_older_client() {
+    const SHARED: &str = "shared";
+    let mut both = Both::connect();
+    both.create(SHARED, 1, &[]);
+    let ids = begin(&mut both, SHARED);
+    let told = [&mut both.kafka, &mut both.ours].map(|side| {
+        let id = ids[side.name];
+        assert_eq!(side.ask(4, &init(SHARED)).answer().expect("an answer").producer_epoch, 1);
+        let mut adding = adding(SHARED, id, 1, 0);
+        adding.v3_and_below_topics[0].name = text(SHARED);
+        side.ask(3, &adding).answer().expect("an answer");
+        assert_eq!(side.ask(3, &ending(SHARED, id, 1, true)).answer().expect("an answer").error_code, 0);
+        // Until its markers are written.
+        while side.ask(3, &ending(SHARED, id, 1, true)).answer().expect("an answer").error_code != 0 {
+            sleep(Duration::from_millis(20));
+        }
+        let told = side.ask(5, &ending(SHARED, id, 0, true)).answer().expect("an answer");
+        (told.error_code, told.producer_epoch)
+    });
+    assert_eq!(told, [(0, 1), (ErrorCode::ProducerFenced.code(), -1)]);
 }
 
 #[test]
