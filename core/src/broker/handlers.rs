@@ -29,7 +29,7 @@ use crate::{
 };
 
 /// With more bytes than this waiting for storage, handlers rest: the request queue fills, and reading stops.
-pub(super) const QUEUED_BYTES_MAX: u64 = 64 * 1024 * 1024;
+const QUEUED_BYTES_MAX: u64 = 64 * 1024 * 1024;
 
 /// What every slot works on, and when that is done.
 #[derive(Clone, Debug, Default)]

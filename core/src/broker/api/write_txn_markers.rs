@@ -11,7 +11,7 @@
 //! - 2 whether every end of a transaction raises the producer's epoch (KIP-1228)
 //!
 //! Differs from Kafka
-//! - While more than 64 MiB wait for storage a marker is REQUEST_TIMED_OUT, and its coordinator sends it again.
+//! - Once a request has queued 64 MiB for storage its other markers are REQUEST_TIMED_OUT, and their coordinator sends them again.
 
 use std::sync::Arc;
 
@@ -29,7 +29,6 @@ use crate::{
     broker::{
         Topics,
         groups::Groups,
-        handlers::QUEUED_BYTES_MAX,
         wait::produce::{AppendAnswer, Awaited, ParkedProduce, ProduceWaits},
     },
     config::topic::OFFSETS_TOPIC,
@@ -41,6 +40,9 @@ use crate::{
 };
 
 const ACKS_TIMEOUT_MS: i32 = 30_000;
+/// What one request adds to what waits for storage (P3). It may have any number of markers for one log, and each may roll that, with a
+/// snapshot of all producers before it. What others have queued does not count: transactions end however busy the disk is.
+const QUEUED_BYTES_MAX: u64 = 64 * 1024 * 1024;
 /// From this `transaction.version` on every end raises the producer's epoch.
 const BUMPED_FROM: i8 = 2;
 
@@ -70,6 +72,7 @@ impl Topics {
         (groups, waits): (&mut Groups, &mut ProduceWaits),
     ) -> Handled {
         let (mut response, mut awaited) = (WriteTxnMarkersResponse::default(), Vec::new());
+        let enough = self.dir.queued_bytes() + QUEUED_BYTES_MAX;
         for (asked, at) in request.markers.iter().zip(0..) {
             let marker = TransactionMarker {
                 producer_id: asked.producer_id,
@@ -88,7 +91,11 @@ impl Topics {
                 for index in &topic.partition_indexes {
                     let mut row = WritableTxnMarkerPartitionResult::default();
                     row.partition_index = *index;
-                    match self.end_transaction(turn, ask.request, (name, *index), (&marker, is_bumped), groups) {
+                    let ended = match self.dir.queued_bytes() < enough {
+                        true => self.end_transaction(turn, ask.request, (name, *index), (&marker, is_bumped), groups),
+                        false => Err(ErrorCode::RequestTimedOut),
+                    };
+                    match ended {
                         Ok((id, end)) => awaited.push(Awaited { id, end, place }),
                         Err(error) => row.error_code = ask.refuse(turn, error),
                     }
@@ -112,10 +119,6 @@ impl Topics {
         groups: &mut Groups,
     ) -> Result<(TopicPartition, Offset), ErrorCode> {
         let id = self.readable(topic, index)?.id();
-        // P3: a request may have any number for one log, and each may roll it, with a snapshot of all producers before it.
-        if self.dir.queued_bytes() > QUEUED_BYTES_MAX {
-            return Err(ErrorCode::RequestTimedOut);
-        }
         // Whoever reads the log for its groups would have to begin anew.
         let coordinator = match topic == OFFSETS_TOPIC {
             true => Some(groups.coordinator_of(id).map_err(|_| ErrorCode::NotLeaderOrFollower)?),

@@ -222,7 +222,7 @@ fn a_list_of_partitions_that_costs_far_more_to_answer_is_bounded() {
 }
 
 #[test]
-fn markers_that_each_roll_a_log_queue_no_more_than_a_produce_may() {
+fn markers_that_each_roll_a_log_queue_no_more_than_so_much() {
     use write_txn_markers_request::{WritableTxnMarker, WritableTxnMarkerTopic};
     let mut broker = TestBroker::new();
     broker.with_topic("t", 1, &[("segment.bytes", "100")]);
@@ -234,7 +234,7 @@ fn markers_that_each_roll_a_log_queue_no_more_than_a_produce_may() {
     broker.ask_with_waits((Api::WriteTxnMarkers, 1), &request, |topics, turn, ask, request, waits| {
         topics.on_write_txn_markers(turn, ask, &request, (&mut Groups::default(), &mut waits.produce))
     });
-    assert_eq!(broker.topics.dir.queued_bytes() >> 20, handlers::QUEUED_BYTES_MAX >> 20);
+    assert_eq!(broker.topics.dir.queued_bytes() >> 20, 64);
     assert_eq!(broker.refused().last(), Some(&ErrorCode::RequestTimedOut));
 }
 
