@@ -3,6 +3,7 @@
 mod broker;
 mod holes;
 mod merging;
+mod padded;
 
 use std::time::Duration;
 
@@ -19,7 +20,7 @@ use crate::{
             world::{Fault, World},
         },
     },
-    record::{BatchBuilder, Compression, DECOMPRESSED_BYTES_MAX, ProducerStamp, Record, internal::TransactionMarker},
+    record::{BatchBuilder, Compression, ProducerStamp, Record, internal::TransactionMarker},
     sorted::SortedMap,
     time::Timestamp,
 };
@@ -470,38 +471,4 @@ fn a_segment_of_which_nothing_is_left_does_not_keep_older_records_after_a_restar
         reopened.log.log_start_offset()
     };
     assert_eq!((start_after(0), start_after(2_001)), (0, 9));
-}
-
-/// With so many zeros under the key `b`, which shrink to next to nothing; behind a tombstone.
-fn padded(zeros: usize) -> Batch {
-    let mut builder = BatchBuilder::new(Compression::Lz4);
-    builder.append(Timestamp(1), Some(b"a"), None, &[]);
-    builder.append(Timestamp(1), Some(b"b"), Some(&vec![0; zeros]), &[]);
-    builder.finish(None)
-}
-
-#[test]
-fn a_step_is_short_however_well_records_compress() {
-    let (mut broker, batch) = (Broker::new(), padded(3 << 20));
-    broker.config.segment_bytes = 4 * batch.size() as u32;
-    assert!(u64::from(broker.config.segment_bytes) < STEP_BYTES);
-    (0..5).for_each(|_| _ = broker.append(batch.clone()));
-    let known = (0, broker.log.committed_end());
-    let mut running = Compaction::begin(&mut broker.world.turn(), &broker.log, &broker.config, known, 10_000).unwrap();
-    while running.filter.known_to() == 0 {
-        assert_eq!(broker.step(&mut running), Some(Step::Working));
-    }
-    assert_eq!(running.filter.known_to(), 4, "two of the four batches that were loaded");
-    assert_eq!(broker.compact(), Some(8));
-}
-
-#[test]
-fn the_largest_batch_can_be_read_after_it_has_grown_by_a_delete_horizon() {
-    // All but the zeros are 22 bytes.
-    let batch = padded(DECOMPRESSED_BYTES_MAX - 22);
-    assert_eq!(batch.records(DECOMPRESSED_BYTES_MAX).map(|records| records.bytes()), Ok(DECOMPRESSED_BYTES_MAX));
-    let mut filter = Filter::new(&Broker::new().log, 10_000, (Timestamp(2), Timestamp(1 << 40)));
-    let Ok(Left::Part(grown)) = filter.left_of(&batch) else { panic!("it has no horizon") };
-    assert!(grown.records(DECOMPRESSED_BYTES_MAX).is_err());
-    assert_eq!(filter.learn(&grown, 0), Ok(true));
 }
