@@ -5,7 +5,7 @@ use std::{
     fs::File,
     io,
     process::{Child, Command, ExitStatus, Stdio},
-    sync::Mutex,
+    sync::{Mutex, MutexGuard},
     thread,
     time::{Duration, Instant},
 };
@@ -22,6 +22,10 @@ const INTERRUPTED: i32 = 130;
 /// The groups that run, by the process id of their first member.
 static RUNNING: Mutex<BTreeSet<u32>> = Mutex::new(BTreeSet::new());
 
+fn running() -> MutexGuard<'static, BTreeSet<u32>> {
+    RUNNING.lock().expect("nothing panics under this lock")
+}
+
 /// How a group ended.
 #[derive(Debug)]
 pub enum End {
@@ -33,15 +37,16 @@ pub enum End {
 /// From here on Ctrl-C ends every group before it ends us: groups of their own do not hear it.
 pub fn end_all_on_interrupt() {
     let handler = || {
-        let groups: Vec<u32> = RUNNING.lock().map(|running| running.iter().copied().collect()).unwrap_or_default();
-        for group in &groups {
+        // Held to the end: whoever sees its program end would start the next one, which would outlive us.
+        let groups = running();
+        for group in groups.iter() {
             signal(*group, Signal::Terminate);
         }
         if !groups.is_empty() {
             thread::sleep(GRACE);
         }
-        for group in groups {
-            signal(group, Signal::Kill);
+        for group in groups.iter() {
+            signal(*group, Signal::Kill);
         }
         std::process::exit(INTERRUPTED);
     };
@@ -58,13 +63,15 @@ pub fn run(command: &mut Command, log: &File) -> io::Result<End> {
 fn run_within(command: &mut Command, log: &File, patience: Duration) -> io::Result<End> {
     command.stdin(Stdio::null()).stdout(log.try_clone()?).stderr(log.try_clone()?);
     of_its_own(command);
+    let mut groups = running();
     let mut child = command.spawn()?;
     let group = child.id();
-    RUNNING.lock().expect("nothing panics under this lock").insert(group);
+    groups.insert(group);
+    drop(groups);
     let end = wait(&mut child, log, patience);
     // The first has ended, or is to be; nothing it started may outlive it and disturb the next.
     signal(group, Signal::Kill);
-    RUNNING.lock().expect("nothing panics under this lock").remove(&group);
+    running().remove(&group);
     end
 }
 
@@ -150,6 +157,23 @@ mod tests {
         let script = "for _ in 1 2 3 4 5 6 7 8 9 10 11 12; do sleep 0.2; echo here; done";
         let end = run_within(Command::new("sh").args(["-c", script]), &log(), Duration::from_secs(2)).unwrap();
         assert!(matches!(end, End::Exited(status) if status.success()), "{end:?}");
+    }
+
+    /// In a process of its own, which is this test once more.
+    #[test]
+    fn nothing_is_started_after_an_interrupt() {
+        const STARTED: &str = "OTTLA_STARTED";
+        if let Some(started) = std::env::var_os(STARTED) {
+            end_all_on_interrupt();
+            run(Command::new("sh").args(["-c", "kill -INT $PPID; sleep 60"]), &log()).unwrap();
+            run(Command::new("touch").arg(started), &log()).unwrap();
+            return;
+        }
+        let dir = tempfile::tempdir().unwrap();
+        let started = dir.path().join("started");
+        let mut again = Command::new(std::env::current_exe().unwrap());
+        let ended = again.arg("nothing_is_started_after_an_interrupt").env(STARTED, &started).output().unwrap();
+        assert_eq!((ended.status.code(), started.exists()), (Some(INTERRUPTED), false));
     }
 
     #[test]
