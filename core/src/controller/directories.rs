@@ -41,10 +41,11 @@ impl Draft<'_> {
         let Some(broker) = self.image.broker(id) else { return };
         let is_offline = |directory: &DirectoryId| offline.contains(directory);
         let (gone, online): (Vec<_>, Vec<_>) = broker.directories.iter().copied().partition(is_offline);
-        let is_cordoned_as_before =
-            cordoned.is_none_or(|cordoned| broker.cordoned_directories.as_deref().unwrap_or_default() == cordoned);
-        if !is_cordoned_as_before {
-            let cordoned = cordoned.map(<[_]>::to_vec);
+        // P3: of those that it has registered, which are few.
+        let own =
+            |named: &[DirectoryId]| broker.directories.iter().copied().filter(|own| named.contains(own)).collect();
+        let cordoned: Option<Vec<DirectoryId>> = cordoned.map(own);
+        if cordoned.as_deref().is_some_and(|now| broker.cordoned_directories.as_deref().unwrap_or_default() != now) {
             self.change_registration(id, |change| change.cordoned_log_dirs = cordoned);
         }
         if gone.is_empty() {

@@ -179,6 +179,16 @@ fn an_offline_directory_takes_its_replicas_out_of_sync() {
     assert_eq!(cluster.image().broker(BrokerId(1)).unwrap().directories, [two[0]]);
 }
 
+/// P3: what a heartbeat names goes into the metadata log.
+#[test]
+fn only_a_brokers_own_directories_are_cordoned() {
+    let mut cluster = Cluster::with(|_| {});
+    cluster.join(1);
+    let named = (0..1_000).map(|number| DirectoryId(uuid(number % 10))).collect();
+    cluster.heartbeat(&Heartbeat { cordoned_directories: Some(named), ..cluster.alive(1) });
+    assert_eq!(cluster.image().broker(BrokerId(1)).unwrap().cordoned_directories, Some(broker(1).directories));
+}
+
 /// A host that sees to it that no id is there twice need not wait for the last run's session to end.
 #[test]
 fn whoever_has_a_locked_id_takes_it_over_at_once() {
