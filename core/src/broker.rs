@@ -103,7 +103,7 @@ impl Broker {
             queue: RequestQueue::default(),
             handlers: Handlers::default(),
             stages,
-            waits: Waits::new(limits.fetch_sessions_max),
+            waits: Waits::new(limits),
             topics,
             groups: Groups::default(),
             transactions: Transactions::default(),
@@ -130,11 +130,12 @@ impl Broker {
     }
 
     pub fn parked(&self) -> Parked {
+        let unpacking = |api| self.waits.unpacking.asks().filter(|ask| ask.api == api).count();
         Parked {
-            produce: self.waits.produce.len() as u32,
+            produce: (self.waits.produce.len() + self.waits.behind.len() + unpacking(Api::Produce)) as u32,
             fetch: (self.waits.fetch.len() - self.waits.fetch.replicas()) as u32,
             replica_fetch: self.waits.fetch.replicas() as u32,
-            list_offsets: self.waits.list_offsets.len() as u32,
+            list_offsets: (self.waits.list_offsets.len() + unpacking(Api::ListOffsets)) as u32,
             commit: (self.waits.commit.len() + self.waits.delete_records.len()) as u32,
             groups: self.groups.parked() as u32,
             transactions: (self.transactions.parked() + self.waits.asking.len()) as u32,
@@ -313,7 +314,7 @@ impl Broker {
         }
         self.topics.on_loaded(turn, io, None);
         let mut released = self.waits.fetch.on_load_failed(turn, &mut self.topics, io);
-        released.extend(self.waits.list_offsets.on_load_failed(turn, &mut self.topics, io));
+        released.extend(self.waits.list_offsets.on_loaded(turn, &mut self.topics, &mut self.waits.unpacking, io, None));
         self.groups.on_loaded(turn, &mut self.topics, io, None);
         self.transactions.on_loaded(turn, &mut self.topics, io, None);
         self.answer_all(turn, released);
@@ -326,7 +327,13 @@ impl Broker {
             return;
         }
         let mut released = self.waits.fetch.on_loaded(turn, &mut self.topics, io, bytes);
-        released.extend(self.waits.list_offsets.on_loaded(turn, &mut self.topics, io, bytes));
+        released.extend(self.waits.list_offsets.on_loaded(
+            turn,
+            &mut self.topics,
+            &mut self.waits.unpacking,
+            io,
+            Some(bytes),
+        ));
         self.groups.on_loaded(turn, &mut self.topics, io, Some(bytes));
         self.transactions.on_loaded(turn, &mut self.topics, io, Some(bytes));
         self.answer_all(turn, released);
@@ -363,6 +370,8 @@ impl Broker {
         released.extend(self.groups.on_tick(turn, &mut self.topics));
         self.transactions.note_version(&self.topics);
         released.extend(self.transactions.on_tick(turn, &mut self.topics));
+        self.waits.unpacking.on_tick(turn.now.monotonic);
+        released.extend(handlers::unpack(turn, &mut self.topics, &mut self.waits));
         self.answer_all(turn, released);
     }
 
@@ -380,9 +389,11 @@ impl Broker {
         loop {
             self.settle(turn);
             let mut has_worked = self.network.work(turn, &mut self.queue, &self.topics.catalog.config);
-            let round = self.handlers.work(turn, &mut self.queue, &self.topics, self.stages);
-            has_worked |= !round.is_empty();
-            round.into_iter().for_each(|request| self.handle(turn, request));
+            self.handlers.take_requests(turn, &mut self.queue, &self.topics, self.stages);
+            while let Some(request) = self.handlers.take_done(turn.now.monotonic) {
+                has_worked = true;
+                self.handle(turn, request);
+            }
             self.settle(turn);
             has_worked |= self.run_errands(turn);
             self.topics.finish_round(turn);
@@ -426,9 +437,7 @@ impl Broker {
     fn settle(&mut self, turn: &mut Turn<'_>) {
         loop {
             for connection in self.network.take_closed() {
-                self.waits.on_closed(connection);
-                self.groups.on_closed(connection);
-                self.transactions.on_closed(connection);
+                self.forget(connection);
             }
             for topic in self.topics.take_deleted() {
                 let released = self.groups.on_topic_deleted(turn, &mut self.topics, &topic);
@@ -478,9 +487,18 @@ impl Broker {
     /// P3: a request that was in a handler when its connection ended waits for nothing: its memory is counted no more.
     fn leave_if_gone(&mut self, connection: ConnectionId) {
         if connection != own::CONNECTION && !self.network.is_open(connection) {
-            self.waits.on_closed(connection);
-            self.groups.on_closed(connection);
-            self.transactions.on_closed(connection);
+            self.forget(connection);
         }
+    }
+
+    fn forget(&mut self, connection: ConnectionId) {
+        // A Produce that waited before its append is never appended, so none that was sent after it may be.
+        if self.waits.holds_up(connection).is_some() {
+            self.queue.forget(connection);
+            self.handlers.forget(connection);
+        }
+        self.waits.on_closed(connection);
+        self.groups.on_closed(connection);
+        self.transactions.on_closed(connection);
     }
 }

@@ -12,8 +12,8 @@
 //! 1. `broker/network.rs`: bytes become frames (`wire/frame.rs`), frames requests (`wire/header.rs`).
 //! 2. `broker/request_queue.rs`: bounded; a full one holds its processors up, and reading stops.
 //! 3. `broker/handlers.rs`: a slot takes the request, decodes it (`wire/produce.rs`) and calls the API's method.
-//! 4. `broker/api/produce.rs`: one batch for each partition.
-//! 5. `replica/append.rs`: checks the batch (`replica/validate.rs`, `record/check.rs`), moves the high watermark.
+//! 4. `broker/api/produce.rs`: one batch for each partition, checked first (`replica/validate.rs`, `record/check.rs`).
+//! 5. `replica/append.rs`: takes the batch, moves the high watermark.
 //! 6. `log/log.rs`: the producer's sequence, offset and leader epoch, segments and indexes.
 //! 7. `log/dir.rs`: one commit at a time for all logs of the dir.
 //! 8. `broker/wait/produce.rs`: parked until it is committed, or the high watermark has passed.

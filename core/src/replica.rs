@@ -26,5 +26,5 @@ pub use self::{
     placement::{AlteredIsr, IsrProposal, Peers, Placement, ProposedReplica},
     read::Sight,
     throttle::ThrottleRates,
-    validate::{AppendRefused, RECORD_ERRORS_MAX},
+    validate::{AppendRefused, RECORD_ERRORS_MAX, Valid},
 };

@@ -15,13 +15,12 @@ use super::{
     peer::{self, is_of_metadata_log},
     request_queue::{Request, RequestQueue},
     stages::StageTimes,
-    wait::{Waits, asking::Verified},
+    wait::{Released, Waits, asking::Verified, unpacking::Unpacking},
 };
 use crate::{
     effect::Listener,
     error::ErrorCode,
-    ids::RequestId,
-    sorted::SortedMap,
+    ids::{ConnectionId, RequestId},
     time::Instant,
     trace::{Event, event::CloseReason},
     turn::Turn,
@@ -38,14 +37,14 @@ pub(super) struct Handlers {
 }
 
 impl Handlers {
-    /// Free slots take requests, unless storage is behind. Gives the requests whose work is done, the first one first.
-    pub fn work(
+    /// Free slots take requests, unless storage is behind.
+    pub fn take_requests(
         &mut self,
         turn: &mut Turn<'_>,
         queue: &mut RequestQueue,
         topics: &Topics,
         stages: StageTimes,
-    ) -> Vec<Request> {
+    ) {
         let now = turn.now.monotonic;
         let count = topics.catalog.config.io_threads as usize;
         if self.slots.len() < count {
@@ -60,9 +59,17 @@ impl Handlers {
             turn.note(Event::RequestDequeued { request: request.ask.request, handler });
             *slot = Some((now + stages.handle.draw(turn.rng), request));
         }
-        let done = self.slots.iter_mut().filter_map(|slot| slot.take_if(|(due, _)| *due <= now));
-        let in_order: SortedMap<_, _> = done.map(|(due, request)| ((due, request.ask.request), request)).collect();
-        in_order.into_values().collect()
+    }
+
+    /// Of the requests whose work is done, the first.
+    pub fn take_done(&mut self, now: Instant) -> Option<Request> {
+        let done = self.slots.iter_mut().filter(|slot| slot.as_ref().is_some_and(|(due, _)| *due <= now));
+        let first = done.min_by_key(|slot| slot.as_ref().map(|(due, request)| (*due, request.ask.request)))?;
+        first.take().map(|(_, request)| request)
+    }
+
+    pub fn forget(&mut self, connection: ConnectionId) {
+        self.slots.iter_mut().for_each(|slot| _ = slot.take_if(|(_, request)| request.ask.connection == connection));
     }
 
     pub fn requests(&self) -> impl Iterator<Item = RequestId> {
@@ -123,10 +130,12 @@ fn dispatch(
 ) -> Result<Handled, CloseReason> {
     Ok(match ask.api {
         api if waits.peer.is_member() && api.is_forwarded() => waits.peer.on_wish(turn, ask, body)?,
-        Api::Produce if waits.asking.is_asking_for(ask.connection) => waits.asking.park_behind(turn, ask, body),
-        Api::Produce => on_produce(turn, topics, waits, (ask, body), None)?,
+        Api::Produce => match waits.holds_up(ask.connection) {
+            Some(why) => waits.park_behind(turn, ask, body, why),
+            None => on_produce(turn, topics, waits, (ask, body), None)?,
+        },
         Api::Fetch => on_fetch(turn, topics, waits, ask, body)?,
-        Api::ListOffsets => topics.on_list_offsets(turn, ask, decode(ask, body)?, &mut waits.list_offsets),
+        Api::ListOffsets => topics.on_list_offsets(turn, ask, decode(ask, body)?, waits),
         Api::Metadata => topics.on_metadata(turn, ask, decode(ask, body)?),
         Api::ApiVersions => topics.on_api_versions(turn, ask, decode(ask, body)?),
         Api::CreateTopics => topics.on_create_topics(turn, ask, decode(ask, body)?),
@@ -183,7 +192,7 @@ pub(super) fn on_produce(
     topics: &mut Topics,
     waits: &mut Waits,
     (ask, body): (Ask, Bytes),
-    verified: Option<&Verified>,
+    verified: Option<Verified>,
 ) -> Result<Handled, CloseReason> {
     let request = produce::decode(ask, body.clone())?;
     if verified.is_none()
@@ -191,8 +200,22 @@ pub(super) fn on_produce(
     {
         return Ok(waits.asking.park(turn, ask, body, asking));
     }
-    let sent = (request, body.len() as u64);
-    Ok(topics.on_produce(turn, ask, sent, verified.unwrap_or(&Verified::default()), &mut waits.produce))
+    let produce = produce::Checking::new(ask, request, body.len() as u64, verified.unwrap_or_default());
+    Ok(topics.on_produce(turn, produce, waits))
+}
+
+/// Goes on with those that wait to unpack batches, as far as the share goes.
+pub(super) fn unpack(turn: &mut Turn<'_>, topics: &mut Topics, waits: &mut Waits) -> Released {
+    let mut released = Released::new();
+    while let Some(next) = waits.unpacking.take_next(turn) {
+        let ask = next.ask();
+        let handled = match next {
+            Unpacking::Produce(produce) => topics.on_produce(turn, produce, waits),
+            Unpacking::Search(search) => waits.list_offsets.go_on(turn, topics, &mut waits.unpacking, search),
+        };
+        released.push((ask, handled));
+    }
+    released
 }
 
 /// The metadata log is fetched as any other is, and stands with the quorum.

@@ -29,6 +29,7 @@ use crate::{
     config::BrokerConfig,
     effect::{Effect, Frame, Listener},
     ids::{ConnectionId, RequestId},
+    record::Effort,
     sorted::{SortedMap, SortedSet},
     time::Instant,
     trace::{Event, event::CloseReason},
@@ -55,6 +56,8 @@ pub struct NetworkLimits {
     pub request_memory_max: u64,
     /// `max.incremental.fetch.session.cache.slots`.
     pub fetch_sessions_max: u32,
+    /// What is decompressed for requests before the broker rests from that, and hears others.
+    pub unpacking_share: Effort,
 }
 
 impl Default for NetworkLimits {
@@ -63,6 +66,7 @@ impl Default for NetworkLimits {
             requests_in_hand_max: 1,
             request_memory_max: 256 * 1024 * 1024,
             fetch_sessions_max: crate::replica::fetch_session::SESSIONS_MAX,
+            unpacking_share: super::wait::unpacking::SHARE,
         }
     }
 }
@@ -129,8 +133,7 @@ impl Network {
     /// the first that wants an answer.
     pub fn on_closed(&mut self, turn: &mut Turn<'_>, id: ConnectionId) {
         let Some(connection) = self.connections.get_mut(&id) else { return };
-        let has_more = connection.has_more() || self.processors[connection.processor as usize].is_receiving(id);
-        connection.is_left = has_more && !connection.wants_answer();
+        connection.is_left = connection.has_more() && !connection.wants_answer();
         if connection.is_left { self.make_runnable(id) } else { self.forget_left(turn, id) }
     }
 

@@ -83,10 +83,10 @@ impl Broker {
         }
         for (ask, body, verified) in self.waits.asking.take_verified() {
             has_worked = true;
-            let released = self.go_on(turn, ask, body, &verified);
+            let released = self.go_on(turn, ask, body, verified);
             self.answer_all(turn, released);
         }
-        while let Some((ask, body)) = self.waits.asking.take_next(turn) {
+        while let Some((ask, body)) = self.waits.take_from_behind(turn) {
             has_worked = true;
             let handled = handlers::on_produce(turn, &mut self.topics, &mut self.waits, (ask, body), None);
             self.answer_all(turn, vec![(ask, handled.unwrap_or_else(Handled::Close))]);
@@ -112,10 +112,10 @@ impl Broker {
     }
 
     /// The transaction's coordinator was asked.
-    fn go_on(&mut self, turn: &mut Turn<'_>, ask: Ask, body: bytes::Bytes, verified: &Verified) -> Released {
+    fn go_on(&mut self, turn: &mut Turn<'_>, ask: Ask, body: bytes::Bytes, verified: Verified) -> Released {
         let handled = match ask.api {
             Api::TxnOffsetCommit => decode(ask, body)
-                .map(|request| self.groups.on_txn_offset_commit(turn, &self.topics, ask, &request, verified)),
+                .map(|request| self.groups.on_txn_offset_commit(turn, &self.topics, ask, &request, &verified)),
             _ => handlers::on_produce(turn, &mut self.topics, &mut self.waits, (ask, body), Some(verified)),
         };
         let mut released = vec![(ask, handled.unwrap_or_else(Handled::Close))];
@@ -131,7 +131,7 @@ impl Broker {
         };
         match self.groups.ask_of_offsets(turn, &mut self.topics, ask, &asked) {
             Some(asking) => vec![(ask, self.waits.asking.park(turn, ask, body, asking))],
-            None => self.go_on(turn, ask, body, &Verified::default()),
+            None => self.go_on(turn, ask, body, Verified::default()),
         }
     }
 

@@ -6,7 +6,11 @@ use bytes::Bytes;
 use kafka_wire_core::StrBytes;
 
 use super::api::Ask;
-use crate::{ids::RequestId, trace::Event, turn::Turn};
+use crate::{
+    ids::{ConnectionId, RequestId},
+    trace::Event,
+    turn::Turn,
+};
 
 /// A request whose head was read.
 #[derive(Clone, Debug)]
@@ -39,6 +43,10 @@ impl RequestQueue {
 
     pub fn requests(&self) -> impl Iterator<Item = RequestId> {
         self.waiting.iter().map(|request| request.ask.request)
+    }
+
+    pub fn forget(&mut self, connection: ConnectionId) {
+        self.waiting.retain(|request| request.ask.connection != connection);
     }
 
     pub fn pop(&mut self) -> Option<Request> {

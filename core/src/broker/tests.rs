@@ -158,12 +158,12 @@ impl TestBroker {
             Ok(bytes) => {
                 topics.dir.on_loaded(turn, io, &bytes);
                 let mut released = waits.fetch.on_loaded(turn, topics, io, &bytes);
-                released.extend(waits.list_offsets.on_loaded(turn, topics, io, &bytes));
+                released.extend(waits.list_offsets.on_loaded(turn, topics, &mut waits.unpacking, io, Some(&bytes)));
                 released
             }
             Err(why) => {
                 topics.dir.on_failed(turn, io, why);
-                waits.list_offsets.on_load_failed(turn, topics, io)
+                waits.list_offsets.on_loaded(turn, topics, &mut waits.unpacking, io, None)
             }
         });
         answered.into_iter().map(Asked::from).collect()

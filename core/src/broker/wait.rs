@@ -4,6 +4,7 @@
 //! touched; what it was waiting for decides the answer, once.
 
 pub(super) mod asking;
+mod behind;
 pub(super) mod commit;
 pub(super) mod coordinator;
 pub(super) mod delete_records;
@@ -13,14 +14,19 @@ pub(super) mod forward;
 pub(super) mod list_offsets;
 pub(super) mod peer;
 pub(super) mod produce;
+pub(super) mod unpacking;
 
 use std::time::Duration;
 
 use self::{
-    asking::AskingWaits, commit::CommitWaits, delete_records::DeleteRecordsWaits, envelope::Envelopes,
+    asking::AskingWaits, behind::Behind, commit::CommitWaits, delete_records::DeleteRecordsWaits, envelope::Envelopes,
     fetch::FetchWaits, forward::ForwardWaits, list_offsets::ListOffsetsWaits, peer::PeerWaits, produce::ProduceWaits,
+    unpacking::UnpackingWaits,
 };
-use super::api::{Ask, Handled};
+use super::{
+    NetworkLimits,
+    api::{Ask, Handled},
+};
 use crate::{
     ids::{ConnectionId, RequestId},
     time::Instant,
@@ -35,6 +41,8 @@ pub(super) type Released = Vec<(Ask, Handled)>;
 #[derive(Clone, Debug, Default)]
 pub(super) struct Waits {
     pub asking: AskingWaits,
+    pub unpacking: UnpackingWaits,
+    pub behind: Behind,
     pub produce: ProduceWaits,
     pub fetch: FetchWaits,
     pub list_offsets: ListOffsetsWaits,
@@ -46,13 +54,18 @@ pub(super) struct Waits {
 }
 
 impl Waits {
-    pub fn new(fetch_sessions_max: u32) -> Self {
-        Self { fetch: FetchWaits::new(fetch_sessions_max), ..Self::default() }
+    pub fn new(limits: NetworkLimits) -> Self {
+        Self {
+            fetch: FetchWaits::new(limits.fetch_sessions_max),
+            unpacking: UnpackingWaits::new(limits.unpacking_share),
+            ..Self::default()
+        }
     }
 
-    pub fn deadlines(&self) -> [Option<Instant>; 7] {
+    pub fn deadlines(&self) -> [Option<Instant>; 8] {
         [
             self.asking.next_deadline(),
+            self.unpacking.next_deadline(),
             self.produce.next_deadline(),
             self.fetch.next_deadline(),
             self.list_offsets.next_deadline(),
@@ -66,13 +79,16 @@ impl Waits {
     pub fn requests(&self) -> impl Iterator<Item = RequestId> {
         let reads = self.fetch.requests().chain(self.list_offsets.requests());
         let changes = self.delete_records.requests().chain(self.commit.requests());
-        let appends = self.asking.requests().chain(self.produce.requests());
-        appends.chain(reads).chain(changes).chain(self.peer.requests()).chain(self.forward.requests())
+        let unpacking = self.unpacking.asks().map(|ask| ask.request);
+        let appends = self.asking.requests().chain(self.behind.keys().copied()).chain(self.produce.requests());
+        appends.chain(unpacking).chain(reads).chain(changes).chain(self.peer.requests()).chain(self.forward.requests())
     }
 
     /// Nobody is there to be answered.
     pub fn on_closed(&mut self, connection: ConnectionId) {
         self.asking.on_closed(connection);
+        self.unpacking.on_closed(connection);
+        self.behind.retain(|_, (ask, ..)| ask.connection != connection);
         self.produce.on_closed(connection);
         self.fetch.on_closed(connection);
         self.list_offsets.on_closed(connection);

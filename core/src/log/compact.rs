@@ -36,8 +36,8 @@ use crate::{
 
 /// Read and worked on at once: a few milliseconds.
 const STEP_BYTES: u64 = 64 * 1024;
-/// A step ends with the batch by which its records are this much decompressed: 2 kB may hold 64 MiB.
-const STEP_RECORD_BYTES: u64 = 4 * 1024 * 1024;
+/// A step ends with the batch by which it has taken this much: 2 kB may hold 64 MiB.
+const STEP_EFFORT: u64 = 4 * 1024 * 1024;
 /// While more waits for storage nothing is read.
 const QUEUED_BYTES_MAX: u64 = 4 * 1024 * 1024;
 
@@ -220,8 +220,8 @@ impl Compaction {
     /// False: something in it is damaged.
     fn take(&mut self, dir: &mut LogDir, mut bytes: Bytes) -> bool {
         let (before, asked) = (self.at, std::mem::take(&mut self.batch_bytes).max(STEP_BYTES));
-        let (mut ops, enough) = (Vec::new(), self.filter.read_bytes() + STEP_RECORD_BYTES);
-        while !bytes.is_empty() && self.filter.read_bytes() < enough {
+        let (mut ops, enough) = (Vec::new(), self.filter.effort() + STEP_EFFORT);
+        while !bytes.is_empty() && self.filter.effort() < enough {
             let header = match BatchHeader::parse(&bytes) {
                 Ok(header) => header,
                 Err(_) if bytes.len() < HEADER_BYTES => break,

@@ -120,11 +120,11 @@ impl Batch {
 
     /// The records, decompressed to at most `bytes_max`.
     pub fn records(&self, bytes_max: usize) -> Result<Records, BatchError> {
-        let records = match self.header.compression()? {
-            super::Compression::None => self.body.clone(),
-            codec => codec.decompress(&self.body, bytes_max)?.into(),
+        let (records, effort) = match self.header.compression()? {
+            super::Compression::None => (self.body.clone(), self.body.len() as u64),
+            codec => codec.unpack(&self.body, bytes_max).map(|(plain, effort)| (plain.into(), effort))?,
         };
-        Ok(Records::new(&self.header, records))
+        Ok(Records::new(&self.header, records, effort))
     }
 
     /// Header and body, by reference.

@@ -1,7 +1,7 @@
 //! The broker's one walk over a batch (`LogValidator`).
 
 use super::{
-    Batch, BatchError, BatchHeader, Compression, DECOMPRESSED_BYTES_MAX, TimestampType, records::RecordHead,
+    Batch, BatchError, BatchHeader, Compression, DECOMPRESSED_BYTES_MAX, Effort, TimestampType, records::RecordHead,
     varint::Reader,
 };
 use crate::{ids::Offset, time::Timestamp};
@@ -52,6 +52,8 @@ pub struct Checked {
     pub max_timestamp_offset_delta: Offset,
     /// Some record has no key, which a compacted topic refuses.
     pub has_keyless: bool,
+    /// What decompression took.
+    pub effort: Effort,
 }
 
 pub(super) fn check(batch: &Batch, limits: &BatchLimits) -> Result<Checked, BatchError> {
@@ -63,9 +65,9 @@ pub(super) fn check(batch: &Batch, limits: &BatchLimits) -> Result<Checked, Batc
     match header.compression()? {
         Compression::None => walk(header, batch.body_bytes(), limits),
         codec => {
-            let records = codec.decompress(batch.body_bytes(), limits.decompressed_bytes_max)?;
+            let (records, effort) = codec.unpack(batch.body_bytes(), limits.decompressed_bytes_max)?;
             check_sizes(&records, limits.compressed_record_bytes_max)?;
-            walk(header, &records, limits)
+            Ok(Checked { effort, ..walk(header, &records, limits)? })
         }
     }
 }
@@ -111,6 +113,7 @@ fn walk(header: &BatchHeader, records: &[u8], limits: &BatchLimits) -> Result<Ch
         max_timestamp: Timestamp::NONE,
         max_timestamp_offset_delta: 0,
         has_keyless: false,
+        effort: 0,
     };
     let mut reader = Reader::new(records);
     let (mut headers, mut delta_before) = (0, None);

@@ -24,7 +24,7 @@ pub enum BatchError {
     UnknownCompression,
     /// The compressed bytes do not decompress.
     Compressed,
-    /// More bytes once they are decompressed, or more records and headers, than are allowed.
+    /// More bytes once they are decompressed, more blocks, or more records and headers, than are allowed.
     TooLarge,
     /// A record's own lengths do not add up.
     Record,

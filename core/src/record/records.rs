@@ -2,7 +2,7 @@
 
 use bytes::Bytes;
 
-use super::{BatchError, BatchHeader, TimestampType, varint::Reader};
+use super::{BatchError, BatchHeader, Effort, TimestampType, varint::Reader};
 use crate::{ids::Offset, time::Timestamp};
 
 /// One record as a reader sees it.
@@ -26,6 +26,7 @@ pub struct Header {
 #[derive(Clone, Debug)]
 pub struct Records {
     bytes: Bytes,
+    effort: Effort,
     at: usize,
     /// Records read, of as many as the header claims.
     read: i32,
@@ -37,10 +38,11 @@ pub struct Records {
 }
 
 impl Records {
-    pub(super) fn new(header: &BatchHeader, bytes: Bytes) -> Self {
+    pub(super) fn new(header: &BatchHeader, bytes: Bytes, effort: Effort) -> Self {
         let append_time = (header.timestamp_type() == TimestampType::LogAppendTime).then_some(header.max_timestamp);
         Self {
             bytes,
+            effort,
             at: 0,
             read: 0,
             count: header.record_count,
@@ -50,9 +52,9 @@ impl Records {
         }
     }
 
-    /// Of all of them, decompressed.
-    pub fn bytes(&self) -> usize {
-        self.bytes.len()
+    /// What it takes to read them all.
+    pub fn effort(&self) -> Effort {
+        self.effort
     }
 
     fn read(&self, records: &mut Reader<'_>) -> Option<Record> {

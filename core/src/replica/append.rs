@@ -3,23 +3,47 @@
 use super::{
     Partition,
     partition::Role,
-    validate::{AppendRefused, Valid, validate},
+    validate::{AppendRefused, Valid, takes_effort, validate},
 };
 use crate::{
     error::ErrorCode,
     ids::*,
     log::{Appended, DirState, LogDir, Origin, producer_state::Guard},
-    record::{Batch, internal::TransactionMarker},
+    record::{Batch, BatchHeader, Effort, internal::TransactionMarker},
     trace::Event,
     turn::Turn,
 };
 
 impl Partition {
-    /// Checks the batch as Kafka's LogValidator does, appends it and queues the storage work. Traces `BatchAppended`
-    /// or `DuplicateFound`, and `HighWatermarkMoved` if it moved at once (not flushing).
+    /// Checks the batch as Kafka's LogValidator does, and adds to `effort` what that took. Nothing changes by it.
+    pub fn validate(&self, turn: &Turn<'_>, batch: Batch, effort: &mut Effort) -> Result<Valid, AppendRefused> {
+        validate(batch, &self.config, turn.now.wall, self.log.directory(), effort)
+    }
+
+    /// Whether `validate` has to run a codec.
+    pub fn takes_effort(&self, header: &BatchHeader) -> bool {
+        takes_effort(header, &self.config)
+    }
+
+    /// Appends the batch and queues the storage work. Traces `BatchAppended` or `DuplicateFound`, and `HighWatermarkMoved` if it
+    /// moved at once (not flushing).
     ///
     /// A body of 4 KiB and more stays where it is and pins its buffer: a frame of which records are less than half
     /// is for the caller to copy them out of.
+    pub fn append_valid(
+        &mut self,
+        turn: &mut Turn<'_>,
+        dir: &mut LogDir,
+        request: RequestId,
+        (valid, origin): (Valid, Origin),
+    ) -> Result<Appended, AppendRefused> {
+        self.begin_to_write(dir)?;
+        let (batch, append_time) = valid.stamp(turn.now.wall);
+        let appended = self.write(turn, dir, request, (batch, origin))?;
+        if appended.is_duplicate { Ok(appended) } else { Ok(Appended { append_time, ..appended }) }
+    }
+
+    /// Both at once, for a batch that this broker has made.
     pub fn append(
         &mut self,
         turn: &mut Turn<'_>,
@@ -28,9 +52,8 @@ impl Partition {
         (batch, origin): (Batch, Origin),
     ) -> Result<Appended, AppendRefused> {
         self.check_writable(dir)?;
-        let Valid { batch, append_time } = validate(batch, &self.config, turn.now.wall, self.log.directory())?;
-        let appended = self.append_valid(turn, dir, request, (batch, origin))?;
-        if appended.is_duplicate { Ok(appended) } else { Ok(Appended { append_time, ..appended }) }
+        let valid = self.validate(turn, batch, &mut 0)?;
+        self.append_valid(turn, dir, request, (valid, origin))
     }
 
     /// The batch that was appended last lets go of the buffer that it came in.
@@ -50,13 +73,13 @@ impl Partition {
         request: RequestId,
         (marker, is_bumped): (&TransactionMarker, bool),
     ) -> Result<Offset, ErrorCode> {
-        self.check_writable(dir)?;
+        self.begin_to_write(dir)?;
         if !self.has_enough_in_sync() {
             return Err(ErrorCode::NotEnoughReplicas);
         }
         self.log.producers().check_marker(marker, is_bumped)?;
         let batch = marker.batch(turn.now.wall);
-        Ok(self.append_valid(turn, dir, request, (batch, Origin::Coordinator))?.last_offset + 1)
+        Ok(self.write(turn, dir, request, (batch, Origin::Coordinator))?.last_offset + 1)
     }
 
     /// A producer is about to write in its transaction. `None`: that is open here; else its coordinator is to be asked.
@@ -69,7 +92,7 @@ impl Partition {
         self.log.begin_asking(producer, first_sequence, turn.now.wall)
     }
 
-    fn check_writable(&mut self, dir: &LogDir) -> Result<(), ErrorCode> {
+    pub fn check_writable(&self, dir: &LogDir) -> Result<(), ErrorCode> {
         // S3: after an IO error no append is accepted by that log dir.
         if dir.state() != DirState::Online {
             return Err(ErrorCode::KafkaStorageError);
@@ -77,11 +100,16 @@ impl Partition {
         if !self.is_led() {
             return Err(ErrorCode::NotLeaderOrFollower);
         }
+        Ok(())
+    }
+
+    fn begin_to_write(&mut self, dir: &LogDir) -> Result<(), ErrorCode> {
+        self.check_writable(dir)?;
         self.enter_dir_epoch(dir.epoch());
         Ok(())
     }
 
-    fn append_valid(
+    fn write(
         &mut self,
         turn: &mut Turn<'_>,
         dir: &mut LogDir,

@@ -11,13 +11,31 @@ use crate::{
 /// Wrong records that one answer names, at most: a few bytes may decompress to very many (P3). So many are a full batch of
 /// librdkafka's.
 pub const RECORD_ERRORS_MAX: usize = 10_000;
+/// So many times as long does it take to compress records as to decompress them.
+const COMPRESSING: Effort = 8;
 const KEYLESS: &str = "Compacted topic cannot accept message without key";
 
-/// A batch as it will be kept, and when it was stamped if the topic wants that.
-#[derive(Debug)]
-pub(super) struct Valid {
-    pub(super) batch: Batch,
-    pub(super) append_time: Option<Timestamp>,
+/// A batch that a topic takes, compressed as it will be kept.
+#[derive(Clone, Debug)]
+pub struct Valid {
+    batch: Batch,
+    /// The largest of its records. `None`: the topic wants the time of the append.
+    max_timestamp: Option<Timestamp>,
+}
+
+impl Valid {
+    pub fn size(&self) -> usize {
+        self.batch.size()
+    }
+
+    /// As it is appended now, and that time if the topic wants it.
+    pub(super) fn stamp(mut self, now: Timestamp) -> (Batch, Option<Timestamp>) {
+        match self.max_timestamp {
+            Some(largest) => self.batch.stamp(TimestampType::CreateTime, largest),
+            None => self.batch.stamp(TimestampType::LogAppendTime, now),
+        }
+        (self.batch, self.max_timestamp.is_none().then_some(now))
+    }
 }
 
 /// Why a batch was not appended: what Kafka's ProduceResponse carries for it.
@@ -43,12 +61,25 @@ impl From<ErrorCode> for AppendRefused {
     }
 }
 
-/// `partition`: its name, for people.
+/// Whether a codec has to run for such a batch. Else the time that it takes goes by the bytes that were sent.
+pub(super) fn takes_effort(header: &BatchHeader, config: &TopicConfig) -> bool {
+    header.compression() != Ok(Compression::None) || other_codec(header, config).is_some()
+}
+
+fn other_codec(header: &BatchHeader, config: &TopicConfig) -> Option<Compression> {
+    match config.compression_type {
+        CompressionType::Fixed(codec) if header.compression() != Ok(codec) => Some(codec),
+        _ => None,
+    }
+}
+
+/// `partition`: its name, for people. Adds to `effort` what codecs took.
 pub(super) fn validate(
     mut batch: Batch,
     config: &TopicConfig,
     now: Timestamp,
     partition: &str,
+    effort: &mut Effort,
 ) -> Result<Valid, AppendRefused> {
     let header = *batch.header();
     check_size(&batch, config)?;
@@ -57,7 +88,14 @@ pub(super) fn validate(
         return Err(AppendRefused::new(ErrorCode::InvalidRecord, message));
     }
     let (limits, wants_keys) = (limits(config, now), config.cleanup_policy.is_compacted);
-    let checked = match batch.check(&limits) {
+    let checked = batch.check(&limits);
+    *effort += match checked {
+        Ok(checked) => checked.effort,
+        Err(why) if why == BatchError::Crc || header.compression() == Ok(Compression::None) => 0,
+        // It may have been the last byte that was wrong.
+        Err(_) => DECOMPRESSED_BYTES_MAX as Effort,
+    };
+    let checked = match checked {
         Ok(checked) if checked.has_keyless && wants_keys => {
             return Err(refused_records(&batch, &limits, true, partition));
         }
@@ -69,22 +107,13 @@ pub(super) fn validate(
         }
         Err(other) => return Err(refused_batch(other)),
     };
-    if let CompressionType::Fixed(codec) = config.compression_type
-        && header.compression() != Ok(codec)
-    {
+    if let Some(codec) = other_codec(&header, config) {
+        *effort += COMPRESSING * checked.effort.max(batch.size() as Effort);
         batch = compress_again(&batch, codec)?;
         check_size(&batch, config)?;
     }
-    match config.timestamp_type {
-        TimestampType::LogAppendTime => {
-            batch.stamp(TimestampType::LogAppendTime, now);
-            Ok(Valid { batch, append_time: Some(now) })
-        }
-        TimestampType::CreateTime => {
-            batch.stamp(TimestampType::CreateTime, checked.max_timestamp);
-            Ok(Valid { batch, append_time: None })
-        }
-    }
+    let max_timestamp = (config.timestamp_type == TimestampType::CreateTime).then_some(checked.max_timestamp);
+    Ok(Valid { batch, max_timestamp })
 }
 
 fn check_size(batch: &Batch, config: &TopicConfig) -> Result<(), AppendRefused> {

@@ -201,6 +201,8 @@ words! {
         Transaction = "transaction",
         /// An administrative request: its change is not committed yet.
         MetadataCommit = "metadata-commit",
+        /// A Produce or ListOffsets: its turn at decompressing.
+        Unpacking = "unpacking",
     }
 }
 

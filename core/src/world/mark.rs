@@ -64,6 +64,7 @@ pub const MARKS: &[&str] = &[
     "members",
     "metadata-commit",
     "transaction",
+    "unpacking",
     "expired",
     // Why a connection ended.
     "peer",

@@ -265,6 +265,7 @@ impl Swarm {
                 requests_in_hand_max: [1, 1, 5][rng.below(3) as usize],
                 request_memory_max: [20_000, 256 << 20][rng.below(2) as usize],
                 fetch_sessions_max: [1, 3, 1_000][rng.below(3) as usize],
+                ..NetworkLimits::default()
             },
             stages,
             dir,

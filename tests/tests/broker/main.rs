@@ -5,6 +5,7 @@ mod connections;
 mod fetches;
 mod produces;
 mod storage;
+mod unpacking;
 
 use bytes::Bytes;
 use ottla_contract::{

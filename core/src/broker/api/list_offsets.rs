@@ -36,11 +36,15 @@ use super::{Ask, Handled, named_twice};
 use crate::{
     broker::{
         Topics,
-        wait::list_offsets::{ColdSearch, ListOffsetsWaits, OffsetSearch},
+        wait::{
+            Waits,
+            list_offsets::{OffsetSearch, Sought},
+        },
     },
     error::ErrorCode,
     ids::*,
     log::TimestampSearch,
+    record::Effort,
     replica::{Partition, Sight},
     sorted::SortedMap,
     time::Timestamp,
@@ -78,7 +82,7 @@ impl Topics {
         turn: &mut Turn<'_>,
         ask: Ask,
         request: ListOffsetsRequest,
-        waits: &mut ListOffsetsWaits,
+        waits: &mut Waits,
     ) -> Handled {
         // Each name by a number, so that a long one is not compared again for each of its partitions.
         let numbers: SortedMap<&str, usize> = request.topics.iter().map(|topic| &*topic.name).zip(0..).collect();
@@ -87,7 +91,7 @@ impl Topics {
             topic.partitions.iter().map(move |asked| (number, asked.partition_index))
         }));
         let mut response = ListOffsetsResponse::default();
-        let mut cold = VecDeque::new();
+        let mut sought = VecDeque::new();
         for topic in &request.topics {
             let mut told = ListOffsetsTopicResponse::default();
             told.name = topic.name.clone();
@@ -99,29 +103,28 @@ impl Topics {
                 let is_twice = twice.contains(&(number, asked.partition_index));
                 let looked = check(ask, &request, is_twice, asked).and_then(|()| self.look_up(&request, name, asked));
                 match looked {
-                    Ok((id, TimestampSearch::Load { .. })) => {
+                    Ok((id, None)) => {
                         let place = (response.topics.len() as u32, told.partitions.len() as u32);
-                        cold.push_back(ColdSearch { id, place, timestamp: asked.timestamp, sight: sight(&request) });
+                        sought.push_back(Sought { id, place, timestamp: asked.timestamp, sight: sight(&request) });
                     }
-                    Ok((_, found)) => tell(ask, &mut row, &found),
+                    Ok((_, Some(found))) => tell(ask, &mut row, &found),
                     Err(error) => row.error_code = refuse(turn, ask, error),
                 }
                 told.partitions.push(row);
             }
             response.topics.push(told);
         }
-        match cold.is_empty() {
-            true => ask.reply(&response),
-            false => waits.park(turn, self, OffsetSearch::new(ask, response, cold), request.timeout_ms),
-        }
+        let search = OffsetSearch::new(turn, ask, response, sought, request.timeout_ms);
+        waits.list_offsets.go_on(turn, self, &mut waits.unpacking, search)
     }
 
+    /// `None`: it has to be searched for.
     fn look_up(
         &self,
         request: &ListOffsetsRequest,
         topic: &str,
         asked: &ListOffsetsPartition,
-    ) -> Result<(TopicPartition, TimestampSearch), ErrorCode> {
+    ) -> Result<(TopicPartition, Option<TimestampSearch>), ErrorCode> {
         let partition = self.replica(topic, asked.partition_index)?;
         partition.check_leader_epoch(asked.current_leader_epoch)?;
         if !partition.is_led() && request.replica_id != DEBUGGER {
@@ -134,22 +137,21 @@ impl Topics {
             LATEST => at(partition.end_of(sight), partition.leader_epoch()),
             EARLIEST | EARLIEST_LOCAL => at(partition.log().log_start_offset(), partition.start_epoch().unwrap_or(-1)),
             LATEST_TIERED | EARLIEST_PENDING_UPLOAD => TimestampSearch::NotFound,
-            timestamp => self.search(partition.id(), timestamp, sight)?,
+            _ => return Ok((partition.id(), None)),
         };
-        Ok((partition.id(), found))
+        Ok((partition.id(), Some(found)))
     }
 
     /// Looks for the first record at or after `timestamp`, or with the largest one, as far as memory goes.
     pub(in crate::broker) fn search(
         &self,
-        id: TopicPartition,
-        timestamp: i64,
-        sight: Sight,
+        Sought { id, timestamp, sight, .. }: Sought,
+        effort: &mut Effort,
     ) -> Result<TimestampSearch, ErrorCode> {
         let log = self.searched(id, sight)?.log();
         let found = match timestamp {
-            MAX_TIMESTAMP => log.search_max_timestamp(),
-            time => log.search_timestamp(Timestamp(time)),
+            MAX_TIMESTAMP => log.search_max_timestamp(effort),
+            time => log.search_timestamp(Timestamp(time), effort),
         };
         self.visible(id, found, sight)
     }

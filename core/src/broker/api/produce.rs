@@ -22,8 +22,10 @@
 //! - INVALID_RECORD also for what Kafka takes: offsets that are not consecutive in an uncompressed batch, a delete
 //!   horizon, an idempotent batch without an epoch, bytes behind the batch. INVALID_TIMESTAMP for a batch that says to
 //!   have the time of its append on a topic that keeps its producers'.
-//! - MESSAGE_TOO_LARGE also for a batch whose records are more than 64 MiB, or more than a million with their headers, and for
-//!   zstd above level 19.
+//! - MESSAGE_TOO_LARGE also for a batch whose records are more than 64 MiB, or more than a million with their headers, for
+//!   zstd above level 19, and for more than 65,536 blocks of gzip or zstd.
+//! - Compressed batches may wait for their turn in `wait/unpacking`, where in Kafka each request has a thread.
+//! - Once `compression.type` has made a request's batches 32 MiB larger, its other compressed ones are REQUEST_TIMED_OUT and not kept.
 //! - INVALID_RECORD for records that do not decompress, where Kafka mostly says UNKNOWN_SERVER_ERROR. Also for damage that Kafka
 //!   overlooks, such as a wrong sum of an LZ4 frame or bytes behind gzip. Some damage inside a block of zstd only Kafka finds.
 //! - OUT_OF_ORDER_SEQUENCE_NUMBER where a log's very first batch does not begin at sequence 0. Kafka 4.4 takes it, and then never
@@ -32,26 +34,30 @@
 //! - A refusal has words of its own, and has some where Kafka's has none. Of a request 10,000 wrong records are named at most.
 //! - acks=1 waits for a commit to storage in `wait/produce` where Kafka's thread would block.
 
+mod checking;
+
 use std::sync::Arc;
 
 use kafka_wire_core::{StrBytes, Uuid};
 
+pub(in crate::broker) use self::checking::Checking;
 use super::{Ask, Handled, NamedTopic, keep_last};
 use crate::{
     broker::{
         Topics,
         current_leader::{CurrentLeader, add_endpoint},
         wait::{
-            asking::{AskedTransaction, Asking, Begun, Verified},
+            Waits,
+            asking::{AskedTransaction, Asking, Begun},
             produce::{AppendAnswer, Awaited, ParkedProduce, ProduceWaits},
+            unpacking::Unpacking,
         },
     },
-    effect::Frame,
     error::ErrorCode,
     ids::*,
     log::{Appended, Origin},
-    record::{Batch, BatchError, BatchHeader, Compression},
-    replica::{AppendRefused, Partition, RECORD_ERRORS_MAX},
+    record::BatchHeader,
+    replica::{AppendRefused, Partition, Valid},
     time::Timestamp,
     trace::event::CloseReason,
     turn::Turn,
@@ -62,10 +68,7 @@ use crate::{
 };
 
 const ACKS_ALL: i16 = -1;
-/// The first version in which a batch may be compressed with zstd (KIP-110).
-const ZSTD_FROM: i16 = 7;
-/// The first versions that know TRANSACTION_ABORTABLE, and that leave it to the leader to add partitions to transactions.
-const ABORTABLE_FROM: i16 = 11;
+/// The first version that leaves it to the leader to add partitions to transactions.
 const ADDED_FROM: i16 = 12;
 
 /// What became of the batches of a request, as it will be told.
@@ -175,45 +178,45 @@ impl Topics {
         (!begun.is_empty()).then_some(Asking { asked, begun })
     }
 
+    /// Checks the batches that are left, and appends all of them in the turn in which it has checked the last: from its first append
+    /// on a request has to hear of every change of leader and every failed commit, which it does in `wait/produce`.
     pub(in crate::broker) fn on_produce(
         &mut self,
         turn: &mut Turn<'_>,
-        ask: Ask,
-        (request, frame_bytes): (ProduceRequest, u64),
-        verified: &Verified,
-        waits: &mut ProduceWaits,
+        mut produce: Checking,
+        waits: &mut Waits,
     ) -> Handled {
-        let ProduceRequest { acks, timeout, topics, transactional_id } = request;
-        let terms = Terms { acks, has_transactional_id: transactional_id.is_some(), verified };
-        let (keeps, hot_before) = (Keeps::of(&topics, frame_bytes), self.dir.hot_bytes());
+        match produce.go_on(turn, self, &mut waits.unpacking.share) {
+            true => self.append_all(turn, produce, &mut waits.produce),
+            false => waits.unpacking.park(turn, Unpacking::Produce(produce)),
+        }
+    }
+
+    fn append_all(&mut self, turn: &mut Turn<'_>, produce: Checking, waits: &mut ProduceWaits) -> Handled {
+        let Checking { ask, request, verified, frame_bytes, keeps, checked, .. } = produce;
+        let ProduceRequest { acks, timeout, topics, .. } = request;
+        let hot_before = self.dir.hot_bytes();
         let mut answer = ProduceAnswer { topics: Vec::with_capacity(topics.len()) };
-        let (mut awaited, mut errors_left) = (Vec::new(), RECORD_ERRORS_MAX);
+        let (mut awaited, mut checked) = (Vec::new(), checked.into_iter());
         for ProduceTopic { name, id, partitions } in topics {
             let mut produced = Vec::with_capacity(partitions.len());
-            let found = self.find(&name, TopicId(id.to_bytes())).map(|topic| topic.id);
-            for sent in partitions {
+            for (id, valid) in checked.by_ref().take(partitions.len()) {
                 let place = Place(answer.topics.len() as u32, produced.len() as u32);
-                let partition = sent.partition;
-                let mut result = found
-                    .map_err(AppendRefused::from)
-                    .and_then(|topic| self.append_sent(turn, ask, terms, topic, keeps.records(sent)));
+                let origin = Origin::Client(verified.guard(id));
+                let result = valid.and_then(|valid| self.append_checked(turn, ask, acks, id, (valid, origin)));
                 let (mut log_start, mut leader) = (-1, None);
-                match (&mut result, found) {
-                    (Ok(appended), Ok(topic)) => {
-                        let id = TopicPartition { topic, partition };
+                match &result {
+                    Ok(appended) => {
                         log_start = self.partitions.get(id).map_or(-1, |found| found.log().log_start_offset());
                         awaited.push(Awaited { id, end: appended.last_offset + 1, place });
                     }
-                    (Err(refused), topic) => {
+                    Err(refused) => {
                         ask.refuse(turn, refused.error);
-                        refused.records = refused.records.iter().copied().take(errors_left).collect();
-                        errors_left -= refused.records.len();
-                        let topic = topic.ok().filter(|_| refused.error == ErrorCode::NotLeaderOrFollower);
-                        leader = topic.map(|topic| Box::new(self.current_leader(TopicPartition { topic, partition })));
+                        let is_elsewhere = refused.error == ErrorCode::NotLeaderOrFollower;
+                        leader = is_elsewhere.then(|| Box::new(self.current_leader(id)));
                     }
-                    (Ok(_), Err(_)) => {}
                 }
-                produced.push(Produced { partition, result, failed: None, log_start, leader });
+                produced.push(Produced { partition: id.partition, result, failed: None, log_start, leader });
             }
             answer.topics.push(ProducedTopic { name, id, partitions: produced });
         }
@@ -234,39 +237,20 @@ impl Topics {
         )
     }
 
-    fn append_sent(
+    /// Turns may have passed since it was checked.
+    fn append_checked(
         &mut self,
         turn: &mut Turn<'_>,
         ask: Ask,
-        terms: Terms<'_>,
-        topic: TopicId,
-        sent: ProducePartition,
+        acks: i16,
+        id: TopicPartition,
+        batch: (Valid, Origin),
     ) -> Result<Appended, AppendRefused> {
-        let Terms { acks, has_transactional_id, verified } = terms;
-        if !matches!(acks, ACKS_ALL..=1) {
-            return Err(ErrorCode::InvalidRequiredAcks.into());
-        }
-        let batch = only_batch(ask.version, sent.records)?;
-        if batch.header().is_transactional() && !has_transactional_id {
-            return Err(ErrorCode::TransactionalIdAuthorizationFailed.into());
-        }
-        let id = TopicPartition { topic, partition: sent.partition };
-        let found = self.catalog.topic(topic);
-        let is_internal = found.is_some_and(|topic| topic.is_internal);
-        if let Some(error) = found.and_then(|topic| verified.error(&topic.name, sent.partition)) {
-            return Err(unverified(ask.version, error));
-        }
         self.partition(id.topic, id.partition)?;
         let partition = self.partitions.get_mut(id).ok_or(ErrorCode::UnknownTopicOrPartition)?;
-        if is_internal {
-            return Err(AppendRefused::new(ErrorCode::InvalidTopicException, "Cannot append to an internal topic"));
-        }
         let log_start = partition.log().log_start_offset();
-        if acks == ACKS_ALL && !partition.has_enough_in_sync() {
-            return Err(with_log_start(ErrorCode::NotEnoughReplicas.into(), log_start));
-        }
-        let appended = partition
-            .append(turn, &mut self.dir, ask.request, (batch, Origin::Client(verified.guard(id))))
+        let appended = check_in_sync(partition, acks)
+            .and_then(|()| partition.append_valid(turn, &mut self.dir, ask.request, batch))
             .map_err(|refused| with_log_start(refused, log_start))?;
         self.touch(id);
         Ok(appended)
@@ -296,12 +280,11 @@ impl NamedTopic for ProduceTopic {
     }
 }
 
-/// What a request says of all that it carries.
-#[derive(Clone, Copy)]
-struct Terms<'a> {
-    acks: i16,
-    has_transactional_id: bool,
-    verified: &'a Verified,
+fn check_in_sync(partition: &Partition, acks: i16) -> Result<(), AppendRefused> {
+    match acks == ACKS_ALL && !partition.has_enough_in_sync() {
+        true => Err(ErrorCode::NotEnoughReplicas.into()),
+        false => Ok(()),
+    }
 }
 
 /// Kafka does not look at the log for what it expects to go wrong (`ReplicaManager.appendToLocalLog`).
@@ -313,69 +296,6 @@ fn with_log_start(refused: AppendRefused, log_start: Offset) -> AppendRefused {
         | ErrorCode::NotLeaderOrFollower
         | ErrorCode::KafkaStorageError => refused,
         _ => AppendRefused { log_start, ..refused },
-    }
-}
-
-/// What the transaction's coordinator says against a batch, as producers understand it.
-fn unverified(version: i16, error: ErrorCode) -> AppendRefused {
-    match error {
-        ErrorCode::ProducerFenced => ErrorCode::InvalidProducerEpoch.into(),
-        ErrorCode::TransactionAbortable if version < ABORTABLE_FROM => {
-            AppendRefused::new(ErrorCode::InvalidTxnState, "Partition was not added to the transaction")
-        }
-        // Older producers do not try again after all of these; after this one they do.
-        ErrorCode::ConcurrentTransactions
-        | ErrorCode::NetworkException
-        | ErrorCode::CoordinatorLoadInProgress
-        | ErrorCode::CoordinatorNotAvailable
-        | ErrorCode::NotCoordinator => AppendRefused::new(
-            ErrorCode::NotEnoughReplicas,
-            "Unable to verify the partition has been added to the transaction",
-        ),
-        error => error.into(),
-    }
-}
-
-/// The one batch a partition of a request carries (`ProduceRequest.validateRecords`).
-fn only_batch(version: i16, records: Option<Frame>) -> Result<Batch, AppendRefused> {
-    let bytes = records.map(|records| records.to_bytes()).unwrap_or_default();
-    let batch = Batch::parse(bytes).map_err(|why| match why {
-        BatchError::Truncated => AppendRefused::new(
-            ErrorCode::InvalidRecord,
-            "A Produce request must have exactly one record batch per partition",
-        ),
-        BatchError::Magic(magic @ (..0 | 3..)) => {
-            AppendRefused::new(ErrorCode::CorruptMessage, format!("Invalid magic found in record: {magic}"))
-        }
-        BatchError::Magic(_) => AppendRefused::new(
-            ErrorCode::InvalidRecord,
-            "A Produce request may only contain record batches with magic version 2",
-        ),
-        other => AppendRefused::new(other.code(), other.why()),
-    })?;
-    if version < ZSTD_FROM && batch.header().compression() == Ok(Compression::Zstd) {
-        let why = "Produce requests before version 7 must not use ZStandard compression";
-        return Err(AppendRefused::new(ErrorCode::UnsupportedCompressionType, why));
-    }
-    Ok(batch)
-}
-
-/// Whether records stay where they came in: not if they would pin a frame of which they are less than half.
-#[derive(Clone, Copy)]
-struct Keeps {
-    buffer: bool,
-}
-
-impl Keeps {
-    fn of(topics: &[ProduceTopic], frame_bytes: u64) -> Self {
-        let sent = topics.iter().flat_map(|topic| &topic.partitions).filter_map(|sent| sent.records.as_ref());
-        Self { buffer: sent.map(Frame::len).sum::<u64>() * 2 >= frame_bytes }
-    }
-
-    fn records(self, sent: ProducePartition) -> ProducePartition {
-        let copied = |records: Frame| Frame::from(bytes::Bytes::copy_from_slice(&records.to_bytes()));
-        let records = if self.buffer { sent.records } else { sent.records.map(copied) };
-        ProducePartition { records, ..sent }
     }
 }
 

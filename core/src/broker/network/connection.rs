@@ -112,9 +112,9 @@ impl Connection {
         self.in_hand.len()
     }
 
-    /// Whether something was delivered that is not in hand yet.
+    /// Whether something was delivered that is not done yet.
     pub fn has_more(&self) -> bool {
-        self.held.is_some() || self.buffered() > 0
+        !self.in_hand.is_empty() || self.held.is_some() || self.buffered() > 0
     }
 
     /// Whether anything but Produces with acks=0 is in hand.
@@ -152,6 +152,8 @@ impl Connection {
 
     /// The next request, if there is one and it may go on.
     pub fn next(&mut self, turn: &mut Turn<'_>, bytes_max: u32, in_hand_max: u32, room: &mut Room) -> Next {
+        // What comes next may be the end of one that was left, which would take along what waits before its append.
+        let in_hand_max = if self.is_left { 1 } else { in_hand_max };
         if self.in_hand.len() >= in_hand_max as usize {
             return Next::Held;
         }

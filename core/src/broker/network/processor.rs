@@ -35,7 +35,7 @@ impl Processor {
     }
 
     /// Whether a request of this connection is on its way into the request queue.
-    pub fn is_receiving(&self, connection: ConnectionId) -> bool {
+    fn is_receiving(&self, connection: ConnectionId) -> bool {
         matches!(&self.current, Some((_, Work::Receive(request))) if request.ask.connection == connection)
     }
 

@@ -15,7 +15,11 @@ use kafka_wire::{
 use kafka_wire_core::Uuid;
 
 use super::{
-    super::{api::Ask, topics::Topics, wait::asking::Verified},
+    super::{
+        api::Ask,
+        topics::Topics,
+        wait::{asking::Verified, list_offsets::Sought},
+    },
     Asked, TestBroker, batch,
 };
 use crate::{
@@ -119,7 +123,8 @@ fn who_does_not_lead_says_who_does() {
             let (request_id, api) = (turn.next_request(), Api::Produce);
             let (connection, listener) = (ConnectionId(7), Listener::Client);
             let ask = Ask { request: request_id, connection, listener, api, version, correlation: 5 };
-            Asked { ask, handled: topics.on_produce(turn, ask, (request, 0), &Verified::default(), &mut waits.produce) }
+            let produce = crate::broker::api::produce::Checking::new(ask, request, 0, Verified::default());
+            Asked { ask, handled: topics.on_produce(turn, produce, waits) }
         });
         let answer: ProduceResponse = asked.answer();
         let produced = &answer.responses[0].partition_responses[0];
@@ -323,7 +328,9 @@ fn a_new_leader_does_not_say_that_there_is_no_record_before_it_knows() {
     let mut broker = broker(2, &[]);
     replicate(&mut broker, 2);
     elect(&mut broker, BrokerId(1));
-    let search = |broker: &TestBroker, time| broker.topics.search(PARTITION, time, crate::replica::Sight::Uncommitted);
+    let sought =
+        |timestamp| Sought { id: PARTITION, place: (0, 0), timestamp, sight: crate::replica::Sight::Uncommitted };
+    let search = |broker: &TestBroker, time| broker.topics.search(sought(time), &mut 0);
     assert!(matches!(search(&broker, 2), Ok(TimestampSearch::Found { offset: 1, .. })));
     assert_eq!(search(&broker, 3).err(), Some(ErrorCode::OffsetNotAvailable));
     assert_eq!(

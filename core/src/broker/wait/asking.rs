@@ -101,8 +101,6 @@ struct Parked {
 #[derive(Clone, Debug, Default)]
 pub(in crate::broker) struct AskingWaits {
     parked: SortedMap<RequestId, Parked>,
-    /// Came over the connection of one that is parked, and must not go before it: its sequences are higher.
-    behind: SortedMap<RequestId, (Ask, Bytes)>,
     verified: Vec<(Ask, Bytes, Verified)>,
 }
 
@@ -114,25 +112,10 @@ impl AskingWaits {
         Handled::Parked
     }
 
-    /// Whether a request that comes over the connection now has to wait for others.
-    pub fn is_asking_for(&self, connection: ConnectionId) -> bool {
-        let mut behind = self.behind.values().map(|(ask, _)| ask);
+    /// Whether a request of the connection is here. One that has its answer is, until it is taken.
+    pub fn has(&self, connection: ConnectionId) -> bool {
         self.parked.values().any(|parked| parked.ask.connection == connection)
-            || behind.any(|ask| ask.connection == connection)
-    }
-
-    pub fn park_behind(&mut self, turn: &mut Turn<'_>, ask: Ask, body: Bytes) -> Handled {
-        turn.note(Event::RequestParked { request: ask.request, why: WaitReason::Transaction });
-        self.behind.insert(ask.request, (ask, body));
-        Handled::Parked
-    }
-
-    /// The first request that waited for others and has none before it any more. It is to be handled as if it came now.
-    pub fn take_next(&mut self, turn: &mut Turn<'_>) -> Option<(Ask, Bytes)> {
-        let is_free = |ask: &Ask| !self.parked.values().any(|parked| parked.ask.connection == ask.connection);
-        let request = self.behind.iter().find(|(_, (ask, _))| is_free(ask)).map(|(request, _)| *request)?;
-        turn.note(Event::RequestReleased { request, expired: false });
-        self.behind.remove(&request)
+            || self.verified.iter().any(|(ask, ..)| ask.connection == connection)
     }
 
     /// Whom to ask now. Each ends in `on_answer`.
@@ -191,16 +174,15 @@ impl AskingWaits {
 
     pub fn on_closed(&mut self, connection: ConnectionId) {
         self.parked.retain(|_, parked| parked.ask.connection != connection);
-        self.behind.retain(|_, (ask, _)| ask.connection != connection);
         self.verified.retain(|(ask, ..)| ask.connection != connection);
     }
 
     pub fn requests(&self) -> impl Iterator<Item = RequestId> {
-        self.parked.keys().chain(self.behind.keys()).copied()
+        self.parked.keys().copied()
     }
 
     pub fn len(&self) -> usize {
-        self.parked.len() + self.behind.len()
+        self.parked.len()
     }
 }
 
@@ -223,15 +205,16 @@ mod tests {
         let asked = AskedTransaction { id: "id".into(), producer: (1, 0), adds: true, partitions: Vec::new() };
         let mut broker = TestBroker::new();
         broker.turn_with_waits(|topics, waits, turn| {
-            let asking = &mut waits.asking;
-            _ = asking.park(turn, ask(1, 7), Bytes::new(), Asking { asked, begun: Vec::new() });
-            assert!(asking.is_asking_for(ConnectionId(7)) && !asking.is_asking_for(ConnectionId(8)));
-            _ = asking.park_behind(turn, ask(2, 7), Bytes::new());
-            _ = asking.park_behind(turn, ask(3, 7), Bytes::new());
-            assert!(asking.take_next(turn).is_none());
-            asking.on_answer(turn, topics, RequestId(1), Ok(Vec::new()));
-            assert_eq!(asking.take_verified().len(), 1);
-            let mut next = || asking.take_next(turn).map(|(ask, _)| ask.request);
+            let why = WaitReason::Transaction;
+            _ = waits.asking.park(turn, ask(1, 7), Bytes::new(), Asking { asked, begun: Vec::new() });
+            assert_eq!([7, 8].map(|connection| waits.holds_up(ConnectionId(connection))), [Some(why), None]);
+            _ = waits.park_behind(turn, ask(2, 7), Bytes::new(), why);
+            _ = waits.park_behind(turn, ask(3, 7), Bytes::new(), why);
+            assert!(waits.take_from_behind(turn).is_none());
+            waits.asking.on_answer(turn, topics, RequestId(1), Ok(Vec::new()));
+            assert!(waits.take_from_behind(turn).is_none(), "the first has not been appended by that");
+            assert_eq!(waits.asking.take_verified().len(), 1);
+            let mut next = || waits.take_from_behind(turn).map(|(ask, _)| ask.request);
             assert_eq!([next(), next(), next()], [Some(RequestId(2)), Some(RequestId(3)), None]);
         });
     }

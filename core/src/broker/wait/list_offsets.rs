@@ -1,14 +1,18 @@
 //! ListOffsets requests that search for a time in bytes that are not in memory.
 //!
 //! Each has one load in flight, of the first of its partitions that is not answered. A load that fails because
-//! retention took its file begins that partition's search anew; any other tells KAFKA_STORAGE_ERROR for it.
+//! retention took its file begins that partition's search anew; any other tells KAFKA_STORAGE_ERROR for it. Once the
+//! broker has read its share of batches, a search goes on from `wait/unpacking`.
 
 use std::{collections::VecDeque, time::Duration};
 
 use bytes::Bytes;
 use kafka_wire::{ListOffsetsResponse, list_offsets_response::ListOffsetsPartitionResponse};
 
-use super::Released;
+use super::{
+    Released,
+    unpacking::{Share, Unpacking, UnpackingWaits},
+};
 use crate::{
     broker::{
         Topics,
@@ -21,6 +25,7 @@ use crate::{
     ids::*,
     log::{ColdRange, TimestampSearch},
     purgatory::Purgatory,
+    record::Effort,
     replica::Sight,
     time::{Instant, Timestamp},
     trace::{Event, event::WaitReason},
@@ -39,18 +44,20 @@ pub(in crate::broker) struct ListOffsetsWaits {
 /// A request and its answer so far.
 #[derive(Clone, Debug)]
 pub(in crate::broker) struct OffsetSearch {
-    ask: Ask,
+    pub ask: Ask,
     deadline: Instant,
     response: ListOffsetsResponse,
     /// Partitions that are not answered. The load is for the first.
-    cold: VecDeque<ColdSearch>,
+    sought: VecDeque<Sought>,
     /// What is being loaded, and what for.
     loading: Option<(ColdRange, Timestamp)>,
+    /// What came of that. `None`: it failed.
+    loaded: Option<Bytes>,
 }
 
-/// A partition whose answer lies in storage.
+/// A partition whose answer lies in a batch.
 #[derive(Clone, Copy, Debug)]
-pub(in crate::broker) struct ColdSearch {
+pub(in crate::broker) struct Sought {
     pub id: TopicPartition,
     /// The topic's and the partition's place in the answer.
     pub place: (u32, u32),
@@ -60,106 +67,117 @@ pub(in crate::broker) struct ColdSearch {
 }
 
 impl OffsetSearch {
-    pub fn new(ask: Ask, response: ListOffsetsResponse, cold: VecDeque<ColdSearch>) -> Self {
-        Self { ask, deadline: Instant::default(), response, cold, loading: None }
+    /// It goes on for no longer than `timeout_ms` (0: the default).
+    pub fn new(
+        turn: &Turn<'_>,
+        ask: Ask,
+        response: ListOffsetsResponse,
+        sought: VecDeque<Sought>,
+        timeout_ms: i32,
+    ) -> Self {
+        let timeout = if timeout_ms > 0 { Duration::from_millis(timeout_ms as u64) } else { TIMEOUT };
+        Self { ask, deadline: turn.now.monotonic + timeout, response, sought, loading: None, loaded: None }
     }
 
-    /// Goes on with what the search of the first partition came to. Gives the load that is needed next, or `None` when
-    /// the answer is complete.
-    fn advance(
-        &mut self,
-        turn: &mut Turn<'_>,
-        topics: &mut Topics,
-        mut found: Result<TimestampSearch, ErrorCode>,
-    ) -> Option<IoId> {
-        while let Some(first) = self.cold.front() {
-            match found {
+    /// Searches as far as memory and the share go. Gives the load that is needed next, if that is what stops it.
+    fn advance(&mut self, turn: &mut Turn<'_>, topics: &mut Topics, share: &mut Share) -> Option<IoId> {
+        while let Some(first) = self.sought.front().copied().filter(|_| !share.is_spent()) {
+            match share.spend(turn.now.monotonic, |effort| self.search(topics, first, effort)) {
                 Ok(TimestampSearch::Load { at_or_after, range }) => {
                     let io = topics.dir.load(turn, &range);
                     self.loading = Some((range, at_or_after));
                     return Some(io);
                 }
-                Ok(found) => tell(self.ask, row(&mut self.response, first.place)?, &found),
-                Err(error) => row(&mut self.response, first.place)?.error_code = refuse(turn, self.ask, error),
+                Ok(found) => tell(self.ask, row(&mut self.response, first.place), &found),
+                Err(error) => row(&mut self.response, first.place).error_code = refuse(turn, self.ask, error),
             }
-            self.cold.pop_front();
-            let next = self.cold.front()?;
-            found = topics.search(next.id, next.timestamp, next.sight);
+            self.sought.pop_front();
         }
         None
     }
 
-    /// What the first partition's search comes to with the bytes that it waited for.
-    fn search_in(&mut self, topics: &Topics, bytes: Bytes) -> Result<TimestampSearch, ErrorCode> {
-        let (Some(first), Some((range, at_or_after))) = (self.cold.front(), self.loading.take()) else {
-            return Ok(TimestampSearch::NotFound);
+    /// One step for the first partition, with the bytes that it has waited for if it has.
+    fn search(&mut self, topics: &Topics, first: Sought, effort: &mut Effort) -> Result<TimestampSearch, ErrorCode> {
+        let (Some((range, at_or_after)), loaded) = (self.loading.take(), self.loaded.take()) else {
+            return topics.search(first, effort);
         };
         let log = topics.searched(first.id, first.sight)?.log();
-        if log.is_stale(&range) || log.has_let_go_of(&range) {
-            return topics.search(first.id, first.timestamp, first.sight);
+        if log.has_let_go_of(&range) || (loaded.is_some() && log.is_stale(&range)) {
+            return topics.search(first, effort);
         }
-        topics.visible(first.id, log.search_timestamp_in(at_or_after, &range, bytes)?, first.sight)
+        let bytes = loaded.ok_or(ErrorCode::KafkaStorageError)?;
+        topics.visible(first.id, log.search_timestamp_in(at_or_after, &range, bytes, effort)?, first.sight)
     }
 
-    /// And without them.
-    fn search_again(&mut self, topics: &Topics) -> Result<TimestampSearch, ErrorCode> {
-        let (Some(first), Some((range, _))) = (self.cold.front(), self.loading.take()) else {
-            return Ok(TimestampSearch::NotFound);
-        };
-        let log = topics.searched(first.id, first.sight)?.log();
-        match log.has_let_go_of(&range) {
-            true => topics.search(first.id, first.timestamp, first.sight),
-            false => Err(ErrorCode::KafkaStorageError),
+    /// Of one that needs no load.
+    fn answer_or_wait(self, turn: &mut Turn<'_>, unpacking: &mut UnpackingWaits) -> Handled {
+        match self.sought.is_empty() {
+            true => self.answer(turn),
+            false => unpacking.park(turn, Unpacking::Search(self)),
         }
     }
 
-    fn answer(mut self, turn: &mut Turn<'_>, is_late: bool) -> (Ask, Handled) {
-        for late in std::mem::take(&mut self.cold) {
-            if let Some(row) = row(&mut self.response, late.place) {
-                row.error_code = self.ask.refuse(turn, ErrorCode::RequestTimedOut);
-            }
+    /// What is not found yet is REQUEST_TIMED_OUT.
+    fn answer(mut self, turn: &mut Turn<'_>) -> Handled {
+        for late in self.sought {
+            row(&mut self.response, late.place).error_code = self.ask.refuse(turn, ErrorCode::RequestTimedOut);
         }
-        turn.note(Event::RequestReleased { request: self.ask.request, expired: is_late });
-        (self.ask, self.ask.reply(&self.response))
+        self.ask.reply(&self.response)
     }
 }
 
 impl ListOffsetsWaits {
-    /// Parks the request until all of it is searched, no longer than `timeout_ms` (0: the default).
-    pub fn park(
+    /// Of a request that has just come, or whose turn it is to unpack.
+    pub fn go_on(
         &mut self,
         turn: &mut Turn<'_>,
         topics: &mut Topics,
+        unpacking: &mut UnpackingWaits,
         mut search: OffsetSearch,
-        timeout_ms: i32,
     ) -> Handled {
-        let timeout = if timeout_ms > 0 { Duration::from_millis(timeout_ms as u64) } else { TIMEOUT };
-        search.deadline = turn.now.monotonic + timeout;
-        let first = search.cold.front().copied();
-        let found =
-            first.map_or(Ok(TimestampSearch::NotFound), |first| topics.search(first.id, first.timestamp, first.sight));
-        match search.advance(turn, topics, found) {
-            Some(io) => {
-                turn.note(Event::RequestParked { request: search.ask.request, why: WaitReason::ColdRead });
-                self.parked.park(search.deadline, vec![io], search);
-                Handled::Parked
-            }
-            None => search.ask.reply(&search.response),
+        if search.deadline <= turn.now.monotonic {
+            return search.answer(turn);
         }
+        let Some(io) = search.advance(turn, topics, &mut unpacking.share) else {
+            return search.answer_or_wait(turn, unpacking);
+        };
+        turn.note(Event::RequestParked { request: search.ask.request, why: WaitReason::ColdRead });
+        self.parked.park(search.deadline, vec![io], search);
+        Handled::Parked
     }
 
-    pub fn on_loaded(&mut self, turn: &mut Turn<'_>, topics: &mut Topics, io: IoId, bytes: &Bytes) -> Released {
-        self.go_on(turn, topics, io, |search, topics| search.search_in(topics, bytes.clone()))
+    /// A load ended. `None`: it failed.
+    pub fn on_loaded(
+        &mut self,
+        turn: &mut Turn<'_>,
+        topics: &mut Topics,
+        unpacking: &mut UnpackingWaits,
+        io: IoId,
+        bytes: Option<&Bytes>,
+    ) -> Released {
+        let mut released = Released::new();
+        for mut search in self.parked.release(io, |_| true) {
+            search.loaded = bytes.cloned();
+            match search.advance(turn, topics, &mut unpacking.share) {
+                Some(io) => _ = self.parked.park(search.deadline, vec![io], search),
+                None => {
+                    turn.note(Event::RequestReleased { request: search.ask.request, expired: false });
+                    released.push((search.ask, search.answer_or_wait(turn, unpacking)));
+                }
+            }
+        }
+        released
     }
 
-    pub fn on_load_failed(&mut self, turn: &mut Turn<'_>, topics: &mut Topics, io: IoId) -> Released {
-        self.go_on(turn, topics, io, |search, topics| search.search_again(topics))
-    }
-
-    /// The deadline of these is over: what is not answered is REQUEST_TIMED_OUT.
+    /// The deadline of these is over.
     pub fn expire(&mut self, turn: &mut Turn<'_>) -> Released {
-        let late = self.parked.expire(turn.now.monotonic);
-        late.into_iter().map(|search| search.answer(turn, true)).collect()
+        let mut released = Released::new();
+        for search in self.parked.expire(turn.now.monotonic) {
+            let ask = search.ask;
+            released.push((ask, search.answer(turn)));
+            turn.note(Event::RequestReleased { request: ask.request, expired: true });
+        }
+        released
     }
 
     pub fn next_deadline(&self) -> Option<Instant> {
@@ -177,26 +195,8 @@ impl ListOffsetsWaits {
     pub fn len(&self) -> usize {
         self.parked.len()
     }
-
-    fn go_on(
-        &mut self,
-        turn: &mut Turn<'_>,
-        topics: &mut Topics,
-        io: IoId,
-        find: impl Fn(&mut OffsetSearch, &Topics) -> Result<TimestampSearch, ErrorCode>,
-    ) -> Released {
-        let mut answered = Vec::new();
-        for mut search in self.parked.release(io, |_| true) {
-            let found = find(&mut search, topics);
-            match search.advance(turn, topics, found) {
-                Some(io) => _ = self.parked.park(search.deadline, vec![io], search),
-                None => answered.push(search.answer(turn, false)),
-            }
-        }
-        answered
-    }
 }
 
-fn row(response: &mut ListOffsetsResponse, place: (u32, u32)) -> Option<&mut ListOffsetsPartitionResponse> {
-    response.topics.get_mut(place.0 as usize)?.partitions.get_mut(place.1 as usize)
+fn row(response: &mut ListOffsetsResponse, place: (u32, u32)) -> &mut ListOffsetsPartitionResponse {
+    &mut response.topics[place.0 as usize].partitions[place.1 as usize]
 }

@@ -4,7 +4,7 @@ use super::keys::Keys;
 use crate::{
     ids::*,
     log::Log,
-    record::{Batch, BatchError, BatchHeader, Record, Records, STORED_BYTES_MAX},
+    record::{Batch, BatchError, BatchHeader, Effort, Record, Records, STORED_BYTES_MAX},
     sorted::{SortedMap, SortedSet},
     time::Timestamp,
 };
@@ -32,7 +32,7 @@ pub(super) struct Filter {
     /// Until when tombstones stay that are seen for the first time.
     horizon: Timestamp,
     /// Bytes of all records that were looked at, decompressed.
-    read_bytes: u64,
+    effort: Effort,
 }
 
 impl Filter {
@@ -49,7 +49,7 @@ impl Filter {
             producers: log.producers().iter().map(last).collect(),
             now,
             horizon,
-            read_bytes: 0,
+            effort: 0,
         }
     }
 
@@ -57,12 +57,12 @@ impl Filter {
         self.known_to
     }
 
-    pub fn read_bytes(&self) -> u64 {
-        self.read_bytes
+    pub fn effort(&self) -> Effort {
+        self.effort
     }
 
     fn records(&mut self, batch: &Batch) -> Result<Records, BatchError> {
-        batch.records(STORED_BYTES_MAX).inspect(|records| self.read_bytes += records.bytes() as u64)
+        batch.records(STORED_BYTES_MAX).inspect(|records| self.effort += records.effort())
     }
 
     /// Takes notice of a batch's keys, from `from` on. False: there is no room for all of them, and nothing behind it is known.

@@ -107,7 +107,7 @@ impl Shelf {
                 TimestampSearch::NotFound => return None,
                 TimestampSearch::Load { at_or_after, range } => {
                     let bytes = self.world.disk.load(&range.file, range.at, range.len).unwrap();
-                    search = self.log.search_timestamp_in(at_or_after, &range, bytes).unwrap();
+                    search = self.log.search_timestamp_in(at_or_after, &range, bytes, &mut 0).unwrap();
                 }
             }
         }
@@ -138,7 +138,7 @@ impl Shelf {
         let records = self.batches.iter().flat_map(|batch| batch.records(1 << 20).unwrap().map(Result::unwrap));
         let mut there = records.filter(|record| record.offset >= start);
         let expected = there.find(|record| record.timestamp >= at).map(|record| (record.timestamp, record.offset));
-        assert_eq!(self.find(self.log.search_timestamp(at)), expected, "at {at}");
+        assert_eq!(self.find(self.log.search_timestamp(at, &mut 0)), expected, "at {at}");
     }
 }
 
@@ -321,14 +321,14 @@ fn a_log_is_flushed_after_as_many_records_as_it_is_told() {
 #[test]
 fn the_largest_timestamp_is_found_where_it_was_first() {
     let mut shelf = Shelf::new(config(5_000));
-    assert_eq!(shelf.find(shelf.log.search_max_timestamp()), None);
+    assert_eq!(shelf.find(shelf.log.search_max_timestamp(&mut 0)), None);
     for at in [5, 40, 7, 40, 39, 1] {
         shelf.append(batch(2, 1_000, Timestamp(START + at))).unwrap();
     }
     // Records of a batch are one millisecond apart: the second of the second batch is the latest.
-    assert_eq!(shelf.find(shelf.log.search_max_timestamp()), Some((Timestamp(START + 41), 3)));
+    assert_eq!(shelf.find(shelf.log.search_max_timestamp(&mut 0)), Some((Timestamp(START + 41), 3)));
     shelf.chill();
-    assert_eq!(shelf.find(shelf.log.search_max_timestamp()), Some((Timestamp(START + 41), 3)));
+    assert_eq!(shelf.find(shelf.log.search_max_timestamp(&mut 0)), Some((Timestamp(START + 41), 3)));
 }
 
 proptest! {
@@ -376,10 +376,13 @@ fn a_search_that_meets_a_damaged_batch_does_not_say_that_there_is_nothing() {
     (0..2).for_each(|at| _ = shelf.append(batch(1, 10, Timestamp(START + at))).unwrap());
     shelf.settle();
     shelf.chill();
-    let TimestampSearch::Load { at_or_after, range } = shelf.log.search_timestamp(Timestamp(START + 1)) else {
+    let TimestampSearch::Load { at_or_after, range } = shelf.log.search_timestamp(Timestamp(START + 1), &mut 0) else {
         panic!("it is in memory");
     };
     let mut bytes = shelf.world.disk.load(&range.file, range.at, range.len).unwrap().to_vec();
     bytes[70] ^= 1;
-    assert_eq!(shelf.log.search_timestamp_in(at_or_after, &range, bytes.into()).err(), Some(ErrorCode::CorruptMessage));
+    assert_eq!(
+        shelf.log.search_timestamp_in(at_or_after, &range, bytes.into(), &mut 0).err(),
+        Some(ErrorCode::CorruptMessage)
+    );
 }

@@ -4,11 +4,14 @@ use miniz_oxide::{
     deflate::compress_to_vec,
     inflate::{
         TINFLStatus,
-        core::{DecompressorOxide, decompress as inflate, inflate_flags::TINFL_FLAG_USING_NON_WRAPPING_OUTPUT_BUF},
+        core::{
+            DecompressorOxide, decompress as inflate,
+            inflate_flags::{TINFL_FLAG_STOP_ON_BLOCK_BOUNDARY, TINFL_FLAG_USING_NON_WRAPPING_OUTPUT_BUF},
+        },
     },
 };
 
-use super::{require, take_array};
+use super::{Blocks, require, take_array};
 use crate::record::{BatchError, crc::crc32};
 
 const HEAD: [u8; 10] = [0x1f, 0x8b, 8, 0, 0, 0, 0, 0, 0, 0xff];
@@ -26,14 +29,14 @@ pub(super) fn compress(bytes: &[u8]) -> Vec<u8> {
     member
 }
 
-pub(super) fn decompress(mut bytes: &[u8], bytes_max: usize) -> Result<Vec<u8>, BatchError> {
+pub(super) fn decompress(mut bytes: &[u8], bytes_max: usize, blocks: &mut Blocks) -> Result<Vec<u8>, BatchError> {
     // P3: both are made once, since a megabyte can be fifty thousand members.
     let mut state = Box::<DecompressorOxide>::default();
     let mut all = vec![0; bytes.len().saturating_mul(2).min(bytes_max)];
     let mut start = 0;
     loop {
         let deflated = after_head(bytes).ok_or(BatchError::Compressed)?;
-        let (end, mut rest) = inflate_member(&mut state, deflated, (&mut all, start), bytes_max)?;
+        let (end, mut rest) = inflate_member(&mut state, deflated, (&mut all, start), bytes_max, blocks)?;
         require(take_array(&mut rest)? == crc32(&all[start..end]).to_le_bytes())?;
         require(take_array(&mut rest)? == ((end - start) as u32).to_le_bytes())?;
         if rest.is_empty() {
@@ -73,15 +76,17 @@ fn inflate_member<'a>(
     mut bytes: &'a [u8],
     (all, start): (&mut Vec<u8>, usize),
     bytes_max: usize,
+    blocks: &mut Blocks,
 ) -> Result<(usize, &'a [u8]), BatchError> {
     state.init();
+    let flags = TINFL_FLAG_USING_NON_WRAPPING_OUTPUT_BUF | TINFL_FLAG_STOP_ON_BLOCK_BOUNDARY;
     let mut end = start;
     loop {
-        let (status, read, written) =
-            inflate(state, bytes, &mut all[start..], end - start, TINFL_FLAG_USING_NON_WRAPPING_OUTPUT_BUF);
+        let (status, read, written) = inflate(state, bytes, &mut all[start..], end - start, flags);
         (bytes, end) = (&bytes[read..], end + written);
         match status {
-            TINFLStatus::Done => return Ok((end, bytes)),
+            TINFLStatus::Done => return blocks.count_one().map(|()| (end, bytes)),
+            TINFLStatus::BlockBoundary => blocks.count_one()?,
             TINFLStatus::HasMoreOutput if all.len() >= bytes_max => return Err(BatchError::TooLarge),
             TINFLStatus::HasMoreOutput => all.resize((all.len() * 2).max(1 << 10).min(bytes_max), 0),
             _ => return Err(BatchError::Compressed),

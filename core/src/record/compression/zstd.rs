@@ -5,7 +5,7 @@ use ruzstd::{
     encoding::{CompressionLevel, compress_to_vec},
 };
 
-use super::{require, take, take_array};
+use super::{Blocks, require, take, take_array};
 use crate::record::BatchError;
 
 /// RFC 8878 asks every decoder for this much; zstd's levels up to 19 write no more.
@@ -18,7 +18,7 @@ pub(super) fn compress(bytes: &[u8]) -> Vec<u8> {
     compress_to_vec(bytes, CompressionLevel::Fastest)
 }
 
-pub(super) fn decompress(mut bytes: &[u8], bytes_max: usize) -> Result<Vec<u8>, BatchError> {
+pub(super) fn decompress(mut bytes: &[u8], bytes_max: usize, blocks: &mut Blocks) -> Result<Vec<u8>, BatchError> {
     require(!bytes.is_empty())?;
     let mut decoder = FrameDecoder::new();
     decoder.set_max_window_size(WINDOW_BYTES_MAX);
@@ -30,7 +30,7 @@ pub(super) fn decompress(mut bytes: &[u8], bytes_max: usize) -> Result<Vec<u8>, 
             let len = u32::from_le_bytes(take_array(&mut bytes)?);
             take(&mut bytes, len as usize)?;
         } else {
-            append_frame(&mut decoder, &mut bytes, &mut all, bytes_max)?;
+            append_frame(&mut decoder, &mut bytes, &mut all, bytes_max, blocks)?;
         }
     }
     Ok(all)
@@ -41,6 +41,7 @@ fn append_frame(
     rest: &mut &[u8],
     all: &mut Vec<u8>,
     bytes_max: usize,
+    blocks: &mut Blocks,
 ) -> Result<(), BatchError> {
     let (start, flags) = (all.len(), *rest.get(4).ok_or(BatchError::Compressed)?);
     decoder.init(&mut *rest).map_err(|why| match why {
@@ -49,6 +50,7 @@ fn append_frame(
     })?;
     // A block gives 128 KiB at most.
     while !decoder.is_finished() {
+        blocks.count_one()?;
         decoder.decode_blocks(&mut *rest, BlockDecodingStrategy::UptoBlocks(1)).map_err(|_| BatchError::Compressed)?;
         if decoder.can_collect() > bytes_max - all.len() {
             return Err(BatchError::TooLarge);

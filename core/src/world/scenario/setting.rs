@@ -134,6 +134,7 @@ const SETTINGS: &[Setting] = &[
     setting!(positive "fetch.sessions", u32, 100_000, network.fetch_sessions_max),
     setting!(positive "requests.in.hand", u32, 1_000, network.requests_in_hand_max),
     setting!(positive "request.memory", u64, 1_u64 << 40, network.request_memory_max),
+    setting!(positive "unpacking.share", u64, 1_u64 << 40, network.unpacking_share),
     setting!(number "hot.bytes", u64, 1_u64 << 40, dir.hot_bytes_max),
     setting!(time "producer.expiration", MILLI, dir.producer_expiration),
     setting!(time "retention.check", MILLI, config.retention_check),

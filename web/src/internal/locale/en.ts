@@ -246,6 +246,7 @@ export const en = {
   'why.flush': 'its batches to be stored',
   'why.high-watermark': 'the high watermark',
   'why.members': 'the other members of its group',
+  'why.unpacking': 'its turn at decompressing',
   'why.metadata-commit': 'its change to be stored',
   'why.transaction': 'what the coordinator of its transaction says',
   'why.peer': 'the client closed it',

@@ -234,6 +234,7 @@ export const zhHans: Catalogue = {
   'why.flush': '批次写入存储',
   'why.high-watermark': '高水位',
   'why.members': '组内的其他成员',
+  'why.unpacking': '轮到它解压',
   'why.metadata-commit': '更改写入存储',
   'why.transaction': '其事务协调者的答复',
   'why.peer': '客户端关闭了它',

@@ -35,7 +35,7 @@ fn request(asked: &[(&str, PartitionIndex, i64)]) -> ListOffsetsRequest {
 
 fn ask(broker: &mut TestBroker, version: i16, request: &ListOffsetsRequest) -> Asked {
     broker.ask_with_waits((Api::ListOffsets, version), request, |topics, turn, ask, request, waits| {
-        topics.on_list_offsets(turn, ask, request, &mut waits.list_offsets)
+        topics.on_list_offsets(turn, ask, request, waits)
     })
 }
 

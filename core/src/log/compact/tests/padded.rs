@@ -30,7 +30,8 @@ fn a_step_is_short_however_well_records_compress() {
 fn the_largest_batch_can_be_read_after_it_has_grown_by_a_delete_horizon() {
     // All but the zeros are 22 bytes.
     let batch = padded(DECOMPRESSED_BYTES_MAX - 22);
-    assert_eq!(batch.records(DECOMPRESSED_BYTES_MAX).map(|records| records.bytes()), Ok(DECOMPRESSED_BYTES_MAX));
+    let plain = batch.header().compression().unwrap().decompress(batch.body_bytes(), DECOMPRESSED_BYTES_MAX);
+    assert_eq!(plain.map(|plain| plain.len()), Ok(DECOMPRESSED_BYTES_MAX));
     let mut filter = Filter::new(&Broker::new().log, 10_000, (Timestamp(2), Timestamp(1 << 40)));
     let Ok(Left::Part(grown)) = filter.left_of(&batch) else { panic!("it has no horizon") };
     assert!(grown.records(DECOMPRESSED_BYTES_MAX).is_err());

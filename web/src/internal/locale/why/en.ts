@@ -51,6 +51,7 @@ export const whyEn = {
     'A group is made anew: its members are answered together, once all have come and its leader has said who reads what.',
   'cause.request-transaction':
     'It is the first of a transaction in this partition: the transaction’s coordinator is asked whether it goes on.',
+  'cause.request-unpacking': 'The broker has much to decompress. It does so in turns, and serves others in between.',
   'cause.request-metadata-commit':
     'The controller answers once its change is committed: most voters of the metadata quorum have to have it.',
 } as const;

@@ -41,5 +41,6 @@ export const whyZhHans: Record<keyof typeof whyEn, Message> = {
   'cause.request-high-watermark': 'acks=all 的 Produce 要等所有同步副本都有这些消息，也就是高水位越过它们，才会应答。',
   'cause.request-members': '消费者组正在重新组成：要等所有成员到齐、组长分配好分区，才一起应答。',
   'cause.request-transaction': '这是事务在该分区的第一批消息：正在向事务协调者确认事务是否还在进行。',
+  'cause.request-unpacking': 'Broker 有大量数据要解压。它轮流处理这些请求，并在间隙为其他请求服务。',
   'cause.request-metadata-commit': '控制器要等变更提交才应答：元数据仲裁的多数投票者必须都有它。',
 };
