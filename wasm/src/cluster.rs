@@ -19,6 +19,7 @@ mod process;
 mod reserve;
 pub mod room;
 mod seat;
+mod shelf;
 mod topics;
 mod view;
 
@@ -34,11 +35,10 @@ use wasm_bindgen::JsValue;
 use wasm_bindgen_futures::spawn_local;
 use web_sys::MessagePort;
 
-pub use door::{Opened, delete_all, lock};
+pub use door::{Opened, Staged, delete_all, lock};
 pub use home::{Place, start_apart};
-pub use options::{
-    BROKERS, Open, SIZES, StartOptions, StorageKind, Workers, all_database_names, check_cluster_name, database_names,
-};
+pub use options::{BROKERS, Open, SIZES, StartOptions, StorageKind, Workers, check_cluster_name};
+pub use shelf::{Shelf, all_database_names};
 
 pub use crate::broker::Told;
 use crate::{
@@ -102,21 +102,29 @@ impl Cluster {
         options.check()?;
         let mut tries = 1;
         loop {
-            match Self::open(options.clone(), Rc::clone(&listener)).await {
+            match Self::open(options.clone(), Rc::clone(&listener), None).await {
                 Err(why) if why.code == "no-room" && options.open == Open::Exclusive && tries < STARTS_MAX => {
                     reserve::give_up_to_start(&options.name, tries > 1).await.map_err(|_| why)?;
                 }
-                opened => return opened,
+                Err(why) => return Err(why),
+                Ok(cluster) => {
+                    cluster.keep_room().await;
+                    return Ok(cluster);
+                }
             }
             tries += 1;
         }
     }
 
-    async fn open(options: StartOptions, listener: Rc<dyn Listener>) -> Result<Self, Refusal> {
+    pub(crate) async fn open(
+        options: StartOptions,
+        listener: Rc<dyn Listener>,
+        staged: Option<Staged>,
+    ) -> Result<Self, Refusal> {
         let world = World::new().map_err(|why| Refusal::new("no-storage", format!("{why:?}")))?;
-        let Opened { name, storages, lock } = door::open(&options).await?;
+        let Opened { shelf, storages, lock } = door::open(&options, staged).await?;
         let (brokers, cluster_id) = (storages.len() as u16, home::cluster_id(&storages).await);
-        let mut home = Home { world, options, name, brokers, cluster_id, listener };
+        let mut home = Home { world, options, shelf, brokers, cluster_id, listener };
         let progress = Progress::new(storages.len(), &home.listener);
         let starting = storages.into_iter().zip(1..).map(async |(storage, id)| {
             let seat = Seat::new(BrokerId(id), storage.as_ref().ok().and_then(PageStorage::as_memory));
@@ -134,14 +142,13 @@ impl Cluster {
         check_enough(&seats)?;
         home.cluster_id = seats.iter().find_map(|seat| seat.cluster_id()).unwrap_or(home.cluster_id);
         let client = PageClient::start(&home.world, seats.iter().map(|seat| client_address(seat.id)).collect());
-        let is_stored = lock.is_some();
         let inner = Inner {
-            reserve: (is_stored && brokers > 1).then(|| Reserve::new(&home.name)),
+            reserve: (lock.is_some() && brokers > 1).then(|| Reserve::new(&home.shelf.cluster)),
             running: RefCell::new(Some(Running {
                 client: Rc::new(client),
                 seats: seats.clone(),
                 is_stopping: Cell::new(false),
-                lock: lock.map(Rc::new),
+                lock,
             })),
             began: home.world.clock.millis(),
             home,
@@ -154,18 +161,36 @@ impl Cluster {
         let serving = seats.iter().map(async |seat| cluster.serve(seat).await.or_else(|_| check_enough(&seats)));
         together::try_all(serving).await.inspect_err(|_| cluster.kill())?;
         together::all(seats.iter().map(|seat| seat.ask(Question::Settled))).await;
-        // Last, since the brokers need room to start; and before anybody may write, who could take it.
-        if let Some(reserve) = &cluster.0.reserve {
-            reserve.make(&seats).await;
-        }
-        if is_stored {
-            spawn_local(reserve::watch(Rc::downgrade(&cluster.0)));
-        }
         Ok(cluster)
     }
 
+    /// Last, since the brokers need room to start; and before anybody may write, who could take it.
+    async fn keep_room(&self) {
+        if let (Some(reserve), Ok(seats)) = (&self.0.reserve, self.0.seats()) {
+            reserve.make(&seats).await;
+        }
+        if !self.is_in_memory() && !self.is_read_only() {
+            spawn_local(reserve::watch(Rc::downgrade(&self.0)));
+        }
+    }
+
+    /// One that was imported becomes the cluster of its name, or else ends. Nobody may write to it before.
+    pub(crate) async fn take_over(&self) -> Result<(), Refusal> {
+        let _lock = self.0.running()?.lock.clone();
+        let switched = self.0.home.shelf.make_current().await.inspect_err(|_| self.kill());
+        // By what the pointer says: a transaction that has failed may have been committed all the same.
+        let _ = Shelf::tidied(self.name()).await;
+        switched.map_err(Refusal::of_opening)?;
+        if self.0.reserve.is_none() {
+            // It was kept for the brokers that were replaced.
+            let _ = delete_all(&[shelf::reserve_name(self.name())]).await;
+        }
+        self.keep_room().await;
+        Ok(())
+    }
+
     pub fn name(&self) -> &str {
-        &self.0.home.name
+        &self.0.home.shelf.cluster
     }
 
     pub fn cluster_id(&self) -> &str {

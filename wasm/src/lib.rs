@@ -89,6 +89,12 @@ impl LiveCluster {
         exports::about(&self.0)
     }
 
+    #[wasm_bindgen(js_name = takeOver)]
+    pub fn take_over(&self) -> Promise {
+        let cluster = self.0.clone();
+        promise(async move { cluster.take_over().await.map(|()| JsValue::UNDEFINED) })
+    }
+
     #[wasm_bindgen(js_name = createTopic)]
     pub fn create_topic(&self, topic: JsValue) -> Promise {
         let cluster = self.0.clone();
@@ -293,15 +299,19 @@ impl LiveImport {
         promise(async move { import.write(bytes.into()).await.map(|()| JsValue::UNDEFINED) })
     }
 
-    pub fn finish(&self) -> Promise {
+    /// Gives a `LiveCluster` that serves, and has yet to take over.
+    pub fn start(&self, options: JsValue, listener: JsListener) -> Promise {
         let import = Rc::clone(&self.0);
-        promise(async move { import.finish().await.map(|()| JsValue::UNDEFINED) })
+        promise(async move { Ok(LiveCluster(import.start(from_js(options)?, Rc::new(listener)).await?).into()) })
     }
 
     #[wasm_bindgen(js_name = giveUp)]
     pub fn give_up(&self) -> Promise {
         let import = Rc::clone(&self.0);
-        promise(async move { import.give_up().await.map(|()| JsValue::UNDEFINED) })
+        promise(async move {
+            import.give_up().await;
+            Ok(JsValue::UNDEFINED)
+        })
     }
 }
 

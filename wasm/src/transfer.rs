@@ -1,6 +1,6 @@
 //! A cluster as files, out and in.
 
-use std::cell::RefCell;
+use std::{cell::RefCell, rc::Rc};
 
 use bytes::Bytes;
 use ottla_core::{
@@ -11,9 +11,8 @@ use ottla_core::{
 use ottla_js::error::Refusal;
 
 use crate::{
-    cluster::{SIZES, StartOptions, all_database_names, database_names, delete_all, lock},
+    cluster::{Cluster, Listener, Open, SIZES, Shelf, Staged, StartOptions, lock},
     idb::{Durability, IdbStorage},
-    lock::WebLock,
     together,
 };
 
@@ -23,16 +22,15 @@ const COMMIT_BYTES: u64 = 4 * 1024 * 1024;
 const FILES_MAX: u32 = 200_000;
 const BYTES_MAX: u64 = 64 << 30;
 
-/// An import under way. Files come one after the other, each with its broker and its size first. Until `finish` the
-/// databases are marked as unfinished, and removed by whoever opens them next.
+/// An import under way. Files come one after the other, each with its broker and its size first. They go to the spare
+/// shelf, which whoever opens the name next empties, unless their cluster has taken over.
 #[derive(Debug)]
 pub struct Import {
     /// Of each broker.
     storages: Vec<IdbStorage>,
-    name: String,
     state: RefCell<State>,
     /// Let go of when it has ended: JavaScript may keep the import itself for long.
-    lock: RefCell<Option<WebLock>>,
+    staged: RefCell<Option<Staged>>,
 }
 
 #[derive(Debug, Default)]
@@ -56,15 +54,18 @@ impl Import {
     /// `exists` where a cluster of the name has records and `replace` is not said; `in-use`.
     pub async fn begin(options: &StartOptions, brokers: u16, replace: bool) -> Result<Self, Refusal> {
         options.check()?;
+        if options.open != Open::Exclusive {
+            return Err(Refusal::invalid("an import can only be opened as its own"));
+        }
         let name = &options.name;
         if !SIZES.contains(&brokers) {
             return Err(bad_file(format!("it has {brokers} brokers")));
         }
         options.check_size(brokers)?;
-        let lock = lock(name).await?;
-        let before = all_database_names(name);
+        let lock = Rc::new(lock(name).await?);
+        let before = Shelf::current(name).await?;
         if !replace {
-            for database in &before {
+            for database in &before.in_any_size() {
                 if has_logs(database).await? {
                     return Err(Refusal::new(
                         "exists",
@@ -73,11 +74,11 @@ impl Import {
                 }
             }
         }
-        delete_all(&before).await.map_err(Refusal::of_opening)?;
-        let databases = database_names(name, brokers);
+        let shelf = before.spare().await.map_err(Refusal::of_opening)?;
+        let databases = shelf.databases(brokers);
         let storages = together::try_all(databases.iter().map(|name| IdbStorage::begin_filling(name))).await;
         let storages = storages.map_err(Refusal::of_opening)?;
-        Ok(Self { storages, name: name.to_owned(), state: RefCell::default(), lock: RefCell::new(Some(lock)) })
+        Ok(Self { storages, state: RefCell::default(), staged: RefCell::new(Some(Staged { shelf, lock })) })
     }
 
     /// The next file, of a broker's log dir.
@@ -120,8 +121,8 @@ impl Import {
         if is_due { self.commit().await } else { Ok(()) }
     }
 
-    /// All is there.
-    pub async fn finish(&self) -> Result<(), Refusal> {
+    /// All is there. Gives its cluster once that serves, which has the lock from then on, and has yet to take over.
+    pub async fn start(&self, options: StartOptions, listener: Rc<dyn Listener>) -> Result<Cluster, Refusal> {
         self.state.borrow().check_complete()?;
         if self.state.borrow().files == 0 {
             return Err(bad_file("no files"));
@@ -131,16 +132,17 @@ impl Import {
             storage.finish_filling().await?;
         }
         self.close();
-        drop(self.lock.take());
-        Ok(())
+        let staged = self.staged.borrow().clone().ok_or_else(Refusal::closed)?;
+        let cluster = Cluster::open(options, listener, Some(staged)).await?;
+        drop(self.staged.take());
+        Ok(cluster)
     }
 
-    /// Leaves nothing of it.
-    pub async fn give_up(&self) -> Result<(), Refusal> {
+    /// Leaves nothing of it, as far as that can be removed now.
+    pub async fn give_up(&self) {
+        let Some(staged) = self.staged.take() else { return };
         self.close();
-        let deleted = delete_all(&all_database_names(&self.name)).await.map_err(Refusal::of_opening);
-        drop(self.lock.take());
-        deleted
+        let _ = Shelf::tidied(&staged.shelf.cluster).await;
     }
 
     fn close(&self) {

@@ -1,6 +1,6 @@
 //! The lock of a cluster, and its storage behind it: a database for each broker.
 
-use std::time::Duration;
+use std::{rc::Rc, time::Duration};
 
 use ottla_core::{
     effect::{StorageError, StorageErrorKind},
@@ -10,7 +10,8 @@ use ottla_js::error::Refusal;
 
 use super::{
     home::{durability, let_go},
-    options::{BROKERS, Open, SIZES, StartOptions, StorageKind, all_database_names, copy_name, database_names},
+    options::{BROKERS, Open, StartOptions, StorageKind, copy_name},
+    shelf::{Shelf, all_database_names},
 };
 use crate::{
     idb::{Durability, IdbStorage},
@@ -27,11 +28,18 @@ const COPIES_MAX: u32 = 100;
 /// Storage that is ours.
 #[derive(Debug)]
 pub struct Opened {
-    pub name: String,
+    pub shelf: Shelf,
     /// Of each broker, or why it cannot be opened.
     pub storages: Vec<Result<PageStorage, Refusal>>,
     /// `None`: nothing is shared.
-    pub lock: Option<WebLock>,
+    pub lock: Option<Rc<WebLock>>,
+}
+
+/// What an import has written, and the lock under which it did.
+#[derive(Clone, Debug)]
+pub struct Staged {
+    pub shelf: Shelf,
+    pub lock: Rc<WebLock>,
 }
 
 /// Nobody else may open the cluster while it is held.
@@ -48,58 +56,44 @@ async fn lock_within(name: &str, patience: Duration) -> Result<WebLock, Refusal>
     lock.ok_or_else(|| Refusal::new("in-use", format!("`{name}` is open in another tab")))
 }
 
-pub(super) async fn open(options: &StartOptions) -> Result<Opened, Refusal> {
-    let name = options.name.clone();
+pub(super) async fn open(options: &StartOptions, staged: Option<Staged>) -> Result<Opened, Refusal> {
+    let name = &options.name;
     if options.storage == StorageKind::Memory {
         let storages =
             (0..options.brokers.unwrap_or(BROKERS)).map(|_| Ok(PageStorage::Memory(MemoryStorage::default())));
-        return Ok(Opened { name, storages: storages.collect(), lock: None });
+        return Ok(Opened { shelf: Shelf::first(name), storages: storages.collect(), lock: None });
     }
-    let durability = durability(options);
-    match options.open {
+    let (shelf, brokers, lock) = match options.open {
         Open::Exclusive => {
-            let lock = lock(&name).await?;
-            let brokers = options.check_size(size_of(&name).await?.or(options.brokers).unwrap_or(BROKERS))?;
-            let storages = open_all(&database_names(&name, brokers), durability).await?;
-            Ok(Opened { name, storages, lock: Some(lock) })
+            let (lock, shelf) = match staged {
+                Some(Staged { shelf, lock }) => (lock, shelf),
+                None => (Rc::new(lock(name).await?), Shelf::tidied(name).await?),
+            };
+            let brokers = options.check_size(shelf.size().await?.or(options.brokers).unwrap_or(BROKERS))?;
+            (shelf, brokers, lock)
         }
         Open::ReadOnly => {
             let storages = snapshot(options).await?.into_iter().map(|memory| Ok(PageStorage::Memory(memory))).collect();
-            Ok(Opened { name, storages, lock: None })
+            return Ok(Opened { shelf: Shelf::first(name), storages, lock: None });
         }
         Open::Copy => {
             let sources = snapshot(options).await?;
-            let (name, lock) = free_copy(&name).await?;
-            let databases = database_names(&name, sources.len() as u16);
+            let (name, lock) = free_copy(name).await?;
+            let (shelf, brokers) = (Shelf::first(&name), sources.len() as u16);
+            let databases = shelf.databases(brokers);
             if let Err(why) = fill_all(&databases, &sources).await {
                 // What could not be removed is marked, and removed by its next start.
                 let _ = delete_all(&databases).await;
                 return Err(Refusal::of_opening(why));
             }
-            Ok(Opened { name, storages: open_all(&databases, durability).await?, lock: Some(lock) })
+            (shelf, brokers, Rc::new(lock))
         }
-    }
-}
-
-/// How many brokers a cluster has. `None`: there is none of this name.
-pub async fn size_of(name: &str) -> Result<Option<u16>, Refusal> {
-    let mut trouble = None;
-    for brokers in SIZES {
-        for database in database_names(name, brokers) {
-            match IdbStorage::is_there(&database).await {
-                Ok(true) => return Ok(Some(brokers)),
-                Ok(false) => {}
-                Err(why) => trouble = Some(why),
-            }
-        }
-    }
-    trouble.map_or(Ok(None), |why| Err(Refusal::of_opening(why)))
-}
-
-async fn open_all(databases: &[String], durability: Durability) -> Result<Vec<Result<PageStorage, Refusal>>, Refusal> {
+    };
+    let databases = shelf.databases(brokers);
     together::try_all(databases.iter().map(|database| let_go(database))).await?;
-    let opened = IdbStorage::open_all(databases, durability).await.map_err(Refusal::of_opening)?;
-    Ok(opened.into_iter().map(|opened| opened.map(PageStorage::Idb).map_err(Refusal::of_opening)).collect())
+    let opened = IdbStorage::open_all(&databases, durability(options)).await.map_err(Refusal::of_opening)?;
+    let storages = opened.into_iter().map(|opened| opened.map(PageStorage::Idb).map_err(Refusal::of_opening));
+    Ok(Opened { shelf, storages: storages.collect(), lock: Some(lock) })
 }
 
 pub async fn delete_all(databases: &[String]) -> Result<(), StorageError> {
@@ -124,8 +118,8 @@ async fn fill_all(databases: &[String], sources: &[MemoryStorage]) -> Result<(),
 async fn snapshot(options: &StartOptions) -> Result<Vec<MemoryStorage>, Refusal> {
     let name = &options.name;
     let missing = || Refusal::new("cannot-open", format!("there is no cluster `{name}`"));
-    let brokers = options.check_size(size_of(name).await?.ok_or_else(missing)?)?;
-    let databases = database_names(name, brokers);
+    let shelf = Shelf::current(name).await?;
+    let databases = shelf.databases(options.check_size(shelf.size().await?.ok_or_else(missing)?)?);
     let sources = databases.iter().map(|name| IdbStorage::open_existing(name, Durability::Relaxed));
     let sources = most_of(together::all(sources).await)?;
     let read = async |source: Option<IdbStorage>| match source {

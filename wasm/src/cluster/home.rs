@@ -18,9 +18,10 @@ use web_sys::MessagePort;
 
 use super::{
     Listener,
-    options::{Durable, StartOptions, Workers, database_names},
+    options::{Durable, StartOptions, Workers},
     process::{Process, told},
     seat::Seat,
+    shelf::Shelf,
 };
 use crate::{
     broker::{Broker, Committed, OnRecovery, Question},
@@ -42,8 +43,8 @@ const PATIENCE: Duration = Duration::from_secs(10);
 pub struct Home {
     pub world: World,
     pub options: StartOptions,
-    /// The cluster's name, which is another than the one asked for where it is a copy.
-    pub name: String,
+    /// Of another name than the one asked for where it is a copy.
+    pub shelf: Shelf,
     pub brokers: u16,
     /// A broker on its own has it in its catalog.
     pub cluster_id: String,
@@ -54,7 +55,7 @@ pub struct Home {
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Place {
-    name: String,
+    database: String,
     broker: i32,
     brokers: u16,
     cluster_id: String,
@@ -69,11 +70,11 @@ pub async fn start_apart(
 ) -> Result<Rc<Broker>, Refusal> {
     let world = World::new().map_err(|why| Refusal::new("no-storage", format!("{why:?}")))?;
     world.router.join(None, port);
-    let (id, database) = (BrokerId(place.broker), database_name(&place.name, place.brokers, place.broker));
+    let (id, database) = (BrokerId(place.broker), &place.database);
     // Until the Worker before is quite gone, it may still write.
-    let lock = WebLock::take(&lock_name(&database), PATIENCE).await.ok().flatten();
+    let lock = WebLock::take(&lock_name(database), PATIENCE).await.ok().flatten();
     std::mem::forget(lock.ok_or_else(|| Refusal::new("in-use", format!("`{database}` is in use")))?);
-    let storage = IdbStorage::open_existing(&database, durability(options)).await.map_err(Refusal::of_opening)?;
+    let storage = IdbStorage::open_existing(database, durability(options)).await.map_err(Refusal::of_opening)?;
     let options = node_options(options, id, (place.brokers, &place.cluster_id))?;
     Broker::start(&world, options, PageStorage::Idb(storage), on_recovery).await
 }
@@ -90,13 +91,9 @@ fn lock_name(database: &str) -> String {
     format!("{database} broker")
 }
 
-fn database_name(name: &str, brokers: u16, id: i32) -> String {
-    database_names(name, brokers).swap_remove(id as usize - 1)
-}
-
 impl Home {
     pub fn database(&self, id: BrokerId) -> String {
-        database_name(&self.name, self.brokers, id.0)
+        self.shelf.databases(self.brokers).swap_remove(id.0 as usize - 1)
     }
 
     /// Starts a broker and waits until its recovery is over. Gives what it found in storage, too.
@@ -129,7 +126,7 @@ impl Home {
     }
 
     fn place(&self, id: BrokerId) -> Place {
-        Place { name: self.name.clone(), broker: id.0, brokers: self.brokers, cluster_id: self.cluster_id.clone() }
+        Place { database: self.database(id), broker: id.0, brokers: self.brokers, cluster_id: self.cluster_id.clone() }
     }
 }
 

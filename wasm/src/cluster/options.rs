@@ -127,25 +127,6 @@ pub fn check_cluster_name(name: &str) -> Result<(), Refusal> {
     Err(Refusal::invalid("a cluster's name is 1 to 64 of a-z, 0-9 and `-`"))
 }
 
-/// The databases of a cluster, one for each broker in the order of their ids. No cluster's name has a dot.
-pub fn database_names(cluster: &str, brokers: u16) -> Vec<String> {
-    match brokers {
-        1 => vec![format!("ottla-{cluster}")],
-        _ => (1..=brokers).map(|broker| format!("ottla-{cluster}.{broker}")).collect(),
-    }
-}
-
-/// Of the room that is kept back for a cluster.
-pub fn reserve_name(cluster: &str) -> String {
-    format!("ottla-{cluster}.room")
-}
-
-/// Those it would have in any size.
-pub fn all_database_names(cluster: &str) -> Vec<String> {
-    let of_brokers = SIZES.iter().flat_map(|brokers| database_names(cluster, *brokers));
-    of_brokers.chain([reserve_name(cluster)]).collect()
-}
-
 /// The name of the `number`th copy.
 pub(super) fn copy_name(name: &str, number: u32) -> String {
     let suffix = format!("-copy-{number}");

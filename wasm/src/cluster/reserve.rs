@@ -23,9 +23,9 @@ use ottla_js::error::Refusal;
 
 use super::{
     Inner, door,
-    options::reserve_name,
     room::{BYTES, Keeping, LOOK, Next, Pace, Standing, Step},
     seat::Seat,
+    shelf::reserve_name,
 };
 use crate::{
     broker::{Figures, Question},

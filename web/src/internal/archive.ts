@@ -8,8 +8,7 @@
 
 import { createTarDecoder, createTarPacker, type TarPackController } from 'modern-tar';
 import { crc32c } from './crc.js';
-import { removeCluster } from './database.js';
-import type { Native, NativeCluster } from './native.js';
+import type { Native, NativeCluster, NativeImport } from './native.js';
 
 const ABOUT = 'ottla.json';
 const FORMAT = 2;
@@ -111,18 +110,18 @@ async function pack(all: Files[]): Promise<Blob> {
 }
 
 /**
- * Reads the file twice: what is wrong with it as a whole, or with the options, is found before anything is changed. `start` opens
- * what was imported; where it cannot be opened, nothing of it stays.
+ * Reads the file twice: what is wrong with it as a whole, or with the options, is found before anything is written. `start` opens
+ * what was imported, beside the cluster that it is to replace; where that fails, nothing of it stays.
  */
 export async function importCluster(
   native: Native,
   file: unknown,
   replace: boolean,
   options: unknown,
-  { start, signal }: { start: () => Promise<unknown>; signal: AbortSignal },
+  { start, signal }: { start: (importing: NativeImport) => Promise<unknown>; signal: AbortSignal },
 ): Promise<void> {
   if (!(file instanceof Blob)) throw badFile('an import takes a Blob');
-  const { name = 'default', storage = 'indexeddb' } = (options ?? {}) as { name?: string; storage?: string };
+  const { storage = 'indexeddb' } = (options ?? {}) as { storage?: string };
   if (storage !== 'indexeddb') throw { code: 'no-storage', retriable: false, detail: 'an import needs IndexedDB' };
   const about = await check(native, file);
   signal.throwIfAborted();
@@ -138,17 +137,11 @@ export async function importCluster(
       await importing.file(broker, name, header.size);
       for await (const bytes of chunks(body)) await importing.write(bytes);
     }
-    await importing.finish();
+    await start(importing);
   } catch (error) {
     await importing.giveUp();
-    throw asBadFile(error);
-  }
-  try {
-    await start();
-  } catch (error) {
-    if ((error as { code?: unknown }).code !== 'cannot-open') throw error;
-    await removeCluster(name);
-    throw badFile((error as { detail?: string }).detail ?? 'it cannot be opened');
+    const { code, detail = 'it cannot be opened' } = error as { code?: unknown; detail?: string };
+    throw code === 'cannot-open' ? badFile(detail) : asBadFile(error);
   }
 }
 

@@ -40,6 +40,8 @@ export async function removeCluster(name: string): Promise<void> {
   try {
     await locks.request(lockOf(name), { signal }, async () => {
       await Promise.all(databases(name).map(removeDatabase));
+      // Last: without it, what an import has left on the first shelf would be taken for the cluster.
+      await removeDatabase(`ottla-${name}.shelf`);
     });
   } catch (error) {
     if (error instanceof OttlaError) throw error;
@@ -52,7 +54,7 @@ export async function listClusters(): Promise<string[]> {
   const all = await indexedDB.databases().catch((error: unknown) => {
     throw new OttlaError('no-storage', String(error));
   });
-  const names = all.flatMap(({ name = '' }) => /^ottla-([a-z0-9-]+)(\.\d)?$/.exec(name)?.[1] ?? []);
+  const names = all.flatMap(({ name = '' }) => /^ottla-([a-z0-9-]+)(\.b)?(\.\d)?$/.exec(name)?.[1] ?? []);
   return [...new Set(names)].sort();
 }
 
@@ -60,9 +62,10 @@ function lockOf(name: string): string {
   return `ottla-cluster-${name}`;
 }
 
-/** One of a broker on its own, or one for each of three and the room that is kept back for them. */
+/** On each shelf (`wasm/src/cluster/shelf.rs`) one of a broker on its own or one for each of three, and the room kept back. */
 function databases(name: string): string[] {
-  return [`ottla-${name}`, ...['1', '2', '3', 'room'].map(part => `ottla-${name}.${part}`)];
+  const ofBrokers = ['', '.b'].flatMap(shelf => ['', '.1', '.2', '.3'].map(broker => shelf + broker));
+  return [...ofBrokers, '.room'].map(part => `ottla-${name}${part}`);
 }
 
 function removeDatabase(name: string): Promise<void> {

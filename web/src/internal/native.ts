@@ -34,6 +34,8 @@ export interface Listener {
 
 export interface NativeCluster {
   about(): About & { build: string };
+  /** One that was imported becomes the cluster of its name. */
+  takeOver(): Promise<void>;
   createTopic(topic: unknown): Promise<void>;
   deleteTopic(name: string): Promise<void>;
   topics(): Promise<unknown>;
@@ -116,7 +118,7 @@ export interface NativeConnection {
 export interface NativeImport {
   file(broker: number, name: string, length: number): Promise<void>;
   write(bytes: Uint8Array): Promise<void>;
-  finish(): Promise<void>;
+  start(options: unknown, listener: Listener): Promise<NativeCluster>;
   giveUp(): Promise<void>;
 }
 

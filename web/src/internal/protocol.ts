@@ -11,6 +11,7 @@ const CALLS = [
   'compiled',
   'start',
   'import',
+  'takeOver',
   'createTopic',
   'deleteTopic',
   'topics',

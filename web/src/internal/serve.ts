@@ -4,7 +4,7 @@ import { exportCluster, importCluster } from './archive.js';
 import { BrokerWorkers } from './broker-workers.js';
 import { Labs } from './labs.js';
 import { loadNative, loadNativeLabs } from './native.js';
-import type { Native, NativeBroker, NativeCluster, NativeConnection, NativeLabs } from './native.js';
+import type { Native, NativeBroker, NativeCluster, NativeConnection, NativeImport, NativeLabs } from './native.js';
 import { isLabCall, refusedOf, toEngine } from './protocol.js';
 import type { CallName, FromEngine, LabCallName, Port } from './protocol.js';
 import { ServedClients } from './serve-clients.js';
@@ -102,14 +102,16 @@ class Serving {
         return this.#start(args[0], progress);
       case 'import': {
         const [file, replace, options] = args;
-        const start = () => {
+        const start = (importing: NativeImport) => {
           progress(0, 0);
-          return this.#start(options, progress);
+          return this.#start(options, progress, importing);
         };
         await importCluster(loaded(this.native), file, replace === true, options, {
           start,
           signal: this.#killing.signal,
         });
+        // Only a cluster that answers may take another's place.
+        await this.#running().topics();
         return this.#running().about();
       }
       case 'openBroker':
@@ -159,6 +161,7 @@ class Serving {
       case 'topics':
       case 'groups':
       case 'reopen':
+      case 'takeOver':
         return cluster[call]();
       case 'createTopic':
       case 'deleteTopic':
@@ -189,13 +192,17 @@ class Serving {
     else this.native = await loadNative(source, onPanic);
   }
 
-  async #start(options: unknown, onRecovery: (done: number, total: number) => void): Promise<unknown> {
+  async #start(
+    options: unknown,
+    onRecovery: (done: number, total: number) => void,
+    importing?: NativeImport,
+  ): Promise<unknown> {
     if (this.#cluster) throw { code: 'in-use', retriable: false, detail: 'this engine runs a cluster' };
-    const native = loaded(this.native);
+    const start = importing?.start.bind(importing) ?? loaded(this.native).startCluster;
     const wanted = options as { workers?: unknown };
     const workers = wanted.workers === 'each' ? await this.workers.of(wanted) : undefined;
     try {
-      this.#cluster = await native.startCluster(workers ? wanted : { ...wanted, workers: 'one' }, {
+      this.#cluster = await start(workers ? wanted : { ...wanted, workers: 'one' }, {
         onRecovery,
         onGone: message => this.tell({ ended: { reason: 'gone', message } }),
         launch: (...where) => workers!.launch(...where),

@@ -38,13 +38,6 @@ export interface Job {
   giveUp?: () => void;
 }
 
-/** A cluster that made way for an import. */
-export interface SetAside {
-  name: string;
-  clusterId: string;
-  file: Blob;
-}
-
 export class Session extends Changing {
   readonly notices = new Notices();
   readonly live = new Live();
@@ -52,8 +45,6 @@ export class Session extends Changing {
   readonly movements = new PointerSource();
   life: Life = { at: 'starting', done: 0, total: 0 };
   job: Job | undefined;
-  /** The cluster that could not be put back after an import had failed: there may be no other copy of it. */
-  setAside: SetAside | undefined;
   readonly copies: Copies;
   /** The topic all of the page's topic screens are about. */
   selected: string | undefined;
@@ -199,72 +190,39 @@ export class Session extends Changing {
     }
   }
 
-  /** Replaces the cluster by the file's. Where that fails, the cluster is as it was, or else `setAside`. */
+  /** Replaces the cluster by the file's. Where that fails, the cluster is as it was. */
   async import(file: Blob): Promise<void> {
     if (this.job) return;
     // The engine would refuse it too, but only after what is in memory has ended.
     if (this.options.storage === 'memory') return this.notices.failed({ code: 'no-storage' });
     this.#work({ kind: 'import', done: 0, total: file.size });
     try {
-      // That a file has no room, or holds logs that do not open, shows only once the cluster has made way for it.
-      const before = await this.#asFile();
-      const giving = new AbortController();
-      let isStored = false;
-      await this.#replaceBy(file, giving.signal, () => {
-        isStored = true;
-        // Nobody can tell a large cluster from one that will never elect a controller.
-        this.#work({ kind: 'import', done: file.size, total: file.size, giveUp: () => giving.abort() });
-      });
+      await this.#replaceBy(file);
       if (this.life.at === 'running') return this.notices.say('notice.imported');
       this.#work({ kind: 'import', done: 0, total: 0 });
-      if (this.life.at === 'failed') this.notices.failed(this.life.failure);
-      // Of a file that was not stored nothing stays: there is the cluster, or none. One that was is not started again.
-      if (!isStored) await this.start();
-      if (before) await this.#putBack(before);
-      else if (isStored) await this.reset();
-    } catch (error) {
-      this.notices.failed(failureOf(error));
-      // One that has died meanwhile is seen to as ever.
-      if (!this.cluster) return;
-      await this.#end();
+      if (this.life.at === 'failed') {
+        const { failure } = this.life;
+        this.notices.failed(failure.code === 'no-room' ? { code: 'no-room-for-both' } : failure);
+      }
       await this.start();
+    } catch (error) {
+      this.#enter({ at: 'failed', failure: failureOf(error) });
     } finally {
       this.#work(undefined);
     }
   }
 
-  /** With all that it has ever acknowledged: its brokers are ended first. Nothing of one that nobody would miss. */
-  async #asFile(): Promise<SetAside | undefined> {
-    const cluster = this.cluster;
-    if (!cluster || this.live.topics.length === 0) return undefined;
-    this.movements.stop();
-    for (let broker = 1; broker <= cluster.brokers; broker++) await cluster.killBroker(broker);
-    return { name: cluster.name, clusterId: cluster.clusterId, file: await cluster.export() };
-  }
-
-  /** `onStored`: all of the file is, and its cluster starts. */
-  async #replaceBy(file: Blob, signal?: AbortSignal, onStored?: () => void): Promise<void> {
+  async #replaceBy(file: Blob): Promise<void> {
+    const giving = new AbortController();
     await this.#end();
     await this.#begin(onProgress => {
       const onRecovery = (done: number, total: number) => {
-        onStored?.();
+        // Nobody can tell a large cluster from one that will never elect a controller.
+        this.#work({ kind: 'import', done: file.size, total: file.size, giveUp: () => giving.abort() });
         onProgress(done, total);
       };
-      return this.door.import(file, { ...this.#options, replace: true, onRecovery, ...(signal ? { signal } : {}) });
+      return this.door.import(file, { ...this.#options, replace: true, onRecovery, signal: giving.signal });
     });
-  }
-
-  async #putBack(before: SetAside): Promise<void> {
-    const isBack = () => this.cluster?.clusterId === before.clusterId;
-    // Whoever has taken it meanwhile keeps it.
-    if (!isBack() && this.life.at !== 'in-use') await this.#replaceBy(before.file);
-    if (!isBack()) this.setAside = before;
-  }
-
-  /** The visitor has saved it. */
-  forgetSetAside(): void {
-    this.setAside = undefined;
-    this.changed();
   }
 
   /** After a storage failure: opens the log dir once more without losing the page. */

@@ -41,6 +41,8 @@ const OPTIONS: Names<ClusterOptions> = {
   signal: 1,
 };
 
+const NO_ROOM_FOR_BOTH = 'the file has no room beside the cluster that it replaces: export and delete that first';
+
 export class Cluster implements AsyncDisposable {
   readonly name: string;
   readonly clusterId: string;
@@ -86,7 +88,17 @@ export class Cluster implements AsyncDisposable {
   static async import(file: Blob, options: ImportOptions = {}): Promise<Cluster> {
     checkNames('options', options, { ...OPTIONS, replace: 1 });
     const { replace = false, ...others } = options;
-    return Cluster.#open('import', [file, replace], others);
+    let cluster: Cluster | undefined;
+    try {
+      cluster = await Cluster.#open('import', [file, replace], others);
+      // Out of the signal's reach: whoever is told 'aborted' still has the old cluster.
+      await cluster.#engine.call('takeOver', []);
+      return cluster;
+    } catch (error) {
+      cluster?.kill();
+      const isInTheWay = replace && error instanceof OttlaError && error.code === 'no-room';
+      throw isInTheWay ? new OttlaError('no-room', NO_ROOM_FOR_BOTH) : error;
+    }
   }
 
   static #open(how: 'start' | 'import', args: unknown[], options: ClusterOptions): Promise<Cluster> {

@@ -37,7 +37,7 @@ export interface ClusterOptions {
 
 /** `import` only. */
 export interface ImportOptions extends ClusterOptions {
-  /** Throw away what the cluster of that name holds: once the file is known to be whole, and before it is known to have room. */
+  /** Throw away what the cluster of that name holds, once the file's cluster serves. Until then both need room. */
   replace?: boolean;
 }
 

@@ -1,6 +1,6 @@
-/** A file that is whole, and fails only after the cluster has made way for it: nothing of the cluster is lost. */
+/** A file that is whole, and fails only once it is stored: nothing of the cluster is lost. */
 
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { packTar, unpackTar } from 'modern-tar';
@@ -10,7 +10,7 @@ import { violations } from './drive/axe.js';
 import { BROWSERS } from './drive/browsers.js';
 import { PAGE } from './drive/built.js';
 import { plainOnlyIn } from './drive/effort.js';
-import { oneTab, type Site } from './drive/site.js';
+import { oneTab } from './drive/site.js';
 import type { Tab } from './drive/tab.js';
 
 const LOOKS = plainOnlyIn('zh-Hans', [
@@ -19,6 +19,8 @@ const LOOKS = plainOnlyIn('zh-Hans', [
 ] as const);
 
 const END = `return Number((await ottla.cluster.topics()).find(({ name }) => name === 'mine').partitions[0].highWatermark)`;
+const DATABASES = 'return (await indexedDB.databases()).map(({ name }) => name).sort()';
+const OF_THE_CLUSTER = ['1', '2', '3', 'room'].map(part => `ottla-default.${part}`);
 
 /** The last epoch that there is: nobody is elected after it. */
 function lastEpoch(): string {
@@ -30,11 +32,10 @@ function lastEpoch(): string {
 describe.each(BROWSERS)('in %s', (_, startBrowser) => {
   const folder = mkdtempSync(join(tmpdir(), 'ottla-import-'));
   let tab: Tab;
-  let site: Site;
   let exported: Uint8Array;
 
-  oneTab(PAGE, startBrowser, async (opened, on) => {
-    [tab, site] = [opened, on];
+  oneTab(PAGE, startBrowser, async (opened, site) => {
+    tab = opened;
     await tab.open(`${site.origin}/#live/storage`);
     const bytes = await tab.look<number[]>(`
       const cluster = await ottla.ready;
@@ -101,34 +102,15 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
     await tab.driver.press('Enter');
     await isBack();
     expect([await tab.look(END), await tab.look('return ottla.cluster.clusterId')]).toEqual([end, id]);
+    expect(await tab.look(DATABASES)).toEqual(OF_THE_CLUSTER);
   });
 
-  test.each(LOOKS)('a cluster that cannot be put back is offered as a file: %s, %i px', async (language, width) => {
-    await lookLike(language, width);
+  test('a reload while it hangs finds the cluster as it was', async () => {
     const [end, id] = [await tab.look(END), await tab.look('return ottla.cluster.clusterId')];
-    const { downloads } = site.browser;
-    readdirSync(downloads).forEach(name => rmSync(join(downloads, name)));
-    // As on a disk that has filled: the old one is deleted, and nothing has room.
-    await tab.look(`
-      const door = ottla.cluster.constructor;
-      globalThis.importing = door.import;
-      door.import = async () => { await door.delete(); throw { code: 'no-room' }; };`);
-    await importWith('nothing', '');
-    await tab.has('#set-aside');
-    expect(await violations(tab)).toEqual([]);
-    await tab.screenshot(`set-aside-${language}`);
-    await tab.has('#set-aside button:focus');
-    await tab.driver.press('Enter');
-    await tab.has('.notice[data-kind=done]', language === 'en' ? 'Cluster exported' : '集群已导出');
-    await expect.poll(() => readdirSync(downloads), { timeout: 60_000 }).toEqual(['ottla-default.tar']);
-
-    await tab.look('before.constructor.import = importing');
-    await tab.click('.card .primary');
-    await tab.has('.storage');
-    await tab.driver.upload('#import-file', join(downloads, 'ottla-default.tar'));
+    await importWith('quorum-state', lastEpoch());
+    await tab.has('#give-up');
+    await tab.driver.reload();
     await tab.until('the cluster', 'return ottla.cluster?.clusterId === of', id);
-    expect(await tab.look(END)).toBe(end);
-    await tab.click('#set-aside button:not(.primary)');
-    await tab.until('the warning to go', `return !root.querySelector('#set-aside')`);
+    expect([await tab.look(END), await tab.look(DATABASES)]).toEqual([end, OF_THE_CLUSTER]);
   });
 });

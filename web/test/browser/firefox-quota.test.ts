@@ -31,3 +31,23 @@ test('a full cluster takes records again once retention was lowered, and has los
     return { refused, missing: await missing(first) };`);
   expect(found).toEqual({ refused: 'KAFKA_STORAGE_ERROR', missing: [] });
 });
+
+test('an import that has no room beside the cluster is refused, and the cluster goes on', async () => {
+  const found = await tab.look<object>(`${PRELUDE}
+    await first.stop();
+    await Cluster.delete();
+    const before = await Cluster.start();
+    const large = await Cluster.start({ storage: 'memory', brokers: 1 });
+    for (const cluster of [before, large]) await cluster.createTopic({ name: 't', partitions: 3 });
+    await send(before, 0, 5);
+    await before.stop();
+    const noise = () => ({ value: crypto.getRandomValues(new Uint8Array(60_000)) });
+    for (let batch = 0; batch < 20; batch++)
+      await large.produce({ topic: 't', partition: 0, records: Array.from({ length: 10 }, noise) });
+    const refused = await Cluster.import(await large.export(), { replace: true }).catch(error => error.message);
+    const databases = (await indexedDB.databases()).length;
+    const after = await Cluster.start();
+    await send(after, 0, 5);
+    return { refused, databases, missing: await missing(after) };`);
+  expect(found).toEqual({ refused: expect.stringMatching(/^no-room: .*export/), databases: 4, missing: [] });
+});

@@ -253,9 +253,10 @@ describe.each(BROWSERS)('in %s', (browserName, startBrowser) => {
     expect(
       await inPage(`return [
       await refusal(Cluster.delete('held')),
-      await refusal(Cluster.import(file, { name: 'held', replace: true })),
+      // It is written beside what is held.
+      await refusal(Cluster.import(file, { name: 'held', replace: true }).then(cluster => cluster.stop())),
     ];`),
-    ).toEqual(['in-use', 'in-use']);
+    ).toEqual(['in-use', 'nothing']);
     await other.look('held.close()');
     expect(
       await inPage(`

@@ -140,74 +140,25 @@ test('a file that is refused leaves the cluster as it was', async () => {
   expect(session.job).toBeUndefined();
 });
 
-test('a file that fails after the cluster has made way for it leaves the cluster as it was, too', async () => {
+test('a file that has no room beside the cluster is told of as that, and nothing is deleted for it', async () => {
   const { session, door } = await started();
-  await session.cluster!.createTopic({ name: 'kept' });
-  await session.live.lookAtTopics();
-  const imported: string[] = [];
-  const start = door.start.bind(door);
-  door.start = async options => Object.assign(await start(options), { clusterId: 'a new one' });
-  door.import = async (file, options) => {
-    if (imported.push(await file.text()) === 1) throw new FakeError('no-room');
-    return start(options);
-  };
+  door.refusals.push(new FakeError('no-room'));
   await session.import(new Blob(['too large']));
-  expect([imported, session.cluster?.clusterId]).toEqual([['too large', 'tar'], 'AAAAAAAAAAAAAAAAAAAAAA']);
-  expect(session.notices.shown).toMatchObject([{ kind: 'failed', failure: { code: 'no-room' } }]);
+  expect([session.life.at, door.deleted]).toEqual(['running', []]);
+  expect(session.notices.shown).toMatchObject([{ kind: 'failed', failure: { code: 'no-room-for-both' } }]);
 });
 
-describe('a cluster that makes way for a file', () => {
-  /** With a topic. Whatever starts without a file is another cluster. */
-  async function inTheWay(): Promise<{ session: Session; door: FakeDoor; start: FakeDoor['start'] }> {
-    const { session, door } = await started();
-    await session.cluster!.createTopic({ name: 'kept' });
-    await session.live.lookAtTopics();
-    const start = door.start.bind(door);
-    door.start = async options => Object.assign(await start(options), { clusterId: 'a new one' });
-    return { session, door, start };
-  }
-
-  test('acknowledges nothing once it is exported', async () => {
-    const { session } = await inTheWay();
-    const [kill, exported] = [vi.spyOn(session.cluster!, 'killBroker'), vi.spyOn(session.cluster!, 'export')];
-    await session.import(new Blob(['x']));
-    expect(kill.mock.calls).toEqual([[1], [2], [3]]);
-    expect(kill.mock.invocationCallOrder[2]).toBeLessThan(exported.mock.invocationCallOrder[0]!);
-  });
-
-  test('does not where it cannot be exported', async () => {
-    const { session, door } = await inTheWay();
-    vi.spyOn(session.cluster!, 'export').mockRejectedValue(new FakeError('no-storage'));
-    const imported = vi.spyOn(door, 'import');
-    await session.import(new Blob(['x']));
-    expect([imported.mock.calls.length, session.life.at]).toEqual([0, 'running']);
-    expect(session.notices.shown).toMatchObject([{ kind: 'failed', failure: { code: 'no-storage' } }]);
-  });
-
-  test('is set aside where it cannot be put back, whatever runs later', async () => {
-    const { session, door, start } = await inTheWay();
-    door.import = () => Promise.reject(new FakeError('no-room'));
-    await session.import(new Blob(['too large']));
-    await session.start();
-    expect(await session.setAside?.file.text()).toBe('tar');
-    door.import = (_, options) => start(options);
-    await session.import(new Blob(['an older export of it']));
-    expect(await session.setAside?.file.text()).toBe('tar');
-  });
-
-  test('is put back when an import that never ends is given up', async () => {
-    const { session, door, start } = await inTheWay();
-    door.import = async (file, options = {}) => {
-      if ((await file.text()) === 'tar') return start(options);
-      expect(session.job!.giveUp).toBeUndefined();
-      options.onRecovery!(0, 0);
-      session.job!.giveUp!();
-      throw new FakeError(options.signal?.aborted ? 'aborted' : 'it was not told');
-    };
-    await session.import(new Blob(['elects nobody']));
-    expect([session.cluster?.clusterId, door.started.length]).toEqual(['AAAAAAAAAAAAAAAAAAAAAA', 2]);
-    expect(session.notices.shown).toMatchObject([{ kind: 'failed', failure: { code: 'aborted' } }]);
-  });
+test('the cluster is started again when an import that never ends is given up', async () => {
+  const { session, door } = await started();
+  door.import = async (_, options = {}) => {
+    expect(session.job!.giveUp).toBeUndefined();
+    options.onRecovery!(0, 0);
+    session.job!.giveUp!();
+    throw new FakeError(options.signal?.aborted ? 'aborted' : 'it was not told');
+  };
+  await session.import(new Blob(['elects nobody']));
+  expect([session.life.at, door.started.length, door.deleted]).toEqual(['running', 2, []]);
+  expect(session.notices.shown).toMatchObject([{ kind: 'failed', failure: { code: 'aborted' } }]);
 });
 
 test('the selected topic is one that exists', async () => {

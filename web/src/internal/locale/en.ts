@@ -85,11 +85,6 @@ export const en = {
   'life.starting.words': 'Loading the engine, opening the log dirs, electing a controller.',
   'life.recovering': 'Checking the logs: {done} of {total}.',
   'life.give-up': 'Give up the import',
-  'life.set-aside': 'The import failed, and your cluster is not back',
-  'life.set-aside.words':
-    'This tab may hold the only copy of it, until it is closed or reloaded. Save it now, and import that file later.',
-  'life.set-aside.save': 'Save the cluster as a file',
-  'life.set-aside.forget': 'It is saved: hide this',
   'life.start': 'Start again',
   'life.failed': 'The cluster could not start',
   'life.ended': 'The cluster has stopped',
@@ -301,6 +296,8 @@ export const en = {
   'error.no-storage': 'This browser gives the page no storage. Private windows and blocked site data do that.',
   'error.read-only': 'This cluster is open for reading only.',
   'error.no-room': 'The browser has no room left for this site. Free some space on the disk, or delete a cluster.',
+  'error.no-room-for-both':
+    'The browser has no room for the file beside this cluster, which is unchanged. To make room, export the cluster and reset it, then import again.',
   'error.cannot-open': 'What is stored could not be opened.',
   'error.aborted': 'It was called off.',
   'error.closed': 'The cluster is closed.',

@@ -4,45 +4,16 @@ import { html, nothing } from 'lit';
 import type { Changing } from '../changing.js';
 import { size } from '../format.js';
 import { text, textIfKnown } from '../locale.js';
-import type { SetAside } from '../session.js';
 import { deleteCluster } from './delete-cluster.js';
 import { failureWords, shownText } from './fragments.js';
-import { saveCluster } from './save-cluster.js';
 import { Screen } from './screen.js';
 
 export class LifeScreen extends Screen {
-  /** Only what was saved can be let go of. */
-  #saved: SetAside | undefined;
-  #announced: SetAside | undefined;
-
   protected override sources(): Changing[] {
     return [...super.sources(), this.session.copies];
   }
 
   override render() {
-    return html`${this.#setAside()}${this.#life()}`;
-  }
-
-  #setAside() {
-    const { setAside, notices } = this.session;
-    if (!setAside) return nothing;
-    const save = () => {
-      saveCluster(setAside, notices);
-      this.#saved = setAside;
-      this.requestUpdate();
-    };
-    const forget = html`<button @click=${() => this.session.forgetSetAside()}>${text('life.set-aside.forget')}</button>`;
-    return html`<section class="banner alarm" id="set-aside" role="alert" aria-labelledby="set-aside-title">
-      <h2 id="set-aside-title">${text('life.set-aside')}</h2>
-      <p>${text('life.set-aside.words')}</p>
-      <p class="buttons">
-        <button class="primary" @click=${save}>${text('life.set-aside.save')}</button>
-        ${this.#saved === setAside ? forget : nothing}
-      </p>
-    </section>`;
-  }
-
-  #life() {
     const { life } = this.session;
     switch (life.at) {
       case 'running':
@@ -134,9 +105,5 @@ export class LifeScreen extends Screen {
   override updated(): void {
     // The question of the second tab is the only thing on the page: the keyboard starts there.
     if (this.session.life.at === 'in-use') this.querySelector<HTMLElement>('[autofocus]')?.focus();
-    // What had the focus went with its screen, and this cannot wait.
-    const { setAside } = this.session;
-    if (setAside !== this.#announced) this.querySelector<HTMLElement>('#set-aside button')?.focus();
-    this.#announced = setAside;
   }
 }

@@ -1,0 +1,127 @@
+//! A cluster's name has two sets of databases, so that an import is written beside what it replaces (decision 34).
+//!
+//! One more database, the pointer, says which of them is the cluster. Without it that is the first, and the second is empty:
+//! it is made before anything is put there, and removed last. Only who has the cluster's lock changes any of them.
+
+use bytes::Bytes;
+use ottla_core::{
+    effect::{StorageError, StorageErrorKind, WriteOp},
+    host::Storage,
+};
+use ottla_js::error::Refusal;
+
+use super::{door::delete_all, options::SIZES};
+use crate::idb::{Durability, IdbStorage};
+
+/// The pointer's only file, which is there while the second shelf is the cluster.
+const SECOND: &str = "second";
+
+#[derive(Clone, Debug)]
+pub struct Shelf {
+    /// Has no dot, so that no database of another cluster is called as one of these.
+    pub cluster: String,
+    is_second: bool,
+}
+
+impl Shelf {
+    pub fn first(cluster: &str) -> Self {
+        Self { cluster: cluster.to_owned(), is_second: false }
+    }
+
+    /// The one that is the cluster.
+    pub async fn current(cluster: &str) -> Result<Self, Refusal> {
+        Ok(Self::pointed_at(cluster).await?.unwrap_or_else(|| Self::first(cluster)))
+    }
+
+    /// The same, with the other one emptied. What cannot be removed is in nobody's way, and goes the next time.
+    pub async fn tidied(cluster: &str) -> Result<Self, Refusal> {
+        let Some(current) = Self::pointed_at(cluster).await? else { return Ok(Self::first(cluster)) };
+        if delete_all(&current.other().in_any_size()).await.is_ok() && !current.is_second {
+            let _ = IdbStorage::delete(&current.pointer()).await;
+        }
+        Ok(current)
+    }
+
+    async fn pointed_at(cluster: &str) -> Result<Option<Self>, Refusal> {
+        let first = Self::first(cluster);
+        match IdbStorage::open_existing(&first.pointer(), Durability::Relaxed).await {
+            Ok(pointer) => Ok(Some(Self { is_second: pointer.used() > 0, ..first })),
+            Err(why) if why.kind == StorageErrorKind::Missing => Ok(None),
+            // To look for a database is to begin making it. Where those that are there open, only a missing one wants room.
+            Err(why) if why.kind == StorageErrorKind::NoSpace && first.size().await?.is_some() => Ok(None),
+            Err(why) => Err(Refusal::of_opening(why)),
+        }
+    }
+
+    /// Of the current one: the other, empty and ready to be filled.
+    pub async fn spare(&self) -> Result<Self, StorageError> {
+        let spare = self.other();
+        delete_all(&spare.in_any_size()).await?;
+        self.make_current().await?;
+        Ok(spare)
+    }
+
+    /// One transaction, which a loss of power does not take back.
+    pub async fn make_current(&self) -> Result<(), StorageError> {
+        let op = match self.is_second {
+            true => WriteOp::Put { file: SECOND.into(), bytes: Bytes::from_static(&[1]) },
+            false => WriteOp::Remove { file: SECOND.into() },
+        };
+        IdbStorage::open(&self.pointer(), Durability::Strict).await?.commit(vec![op], true).await
+    }
+
+    /// How many brokers it has. `None`: it is empty.
+    pub async fn size(&self) -> Result<Option<u16>, Refusal> {
+        let mut trouble = None;
+        // The usual size first: a database that is missing takes longest to look for.
+        for &brokers in SIZES.iter().rev() {
+            for database in self.databases(brokers) {
+                match IdbStorage::is_there(&database).await {
+                    Ok(true) => return Ok(Some(brokers)),
+                    Ok(false) => {}
+                    Err(why) => trouble = Some(why),
+                }
+            }
+        }
+        trouble.map_or(Ok(None), |why| Err(Refusal::of_opening(why)))
+    }
+
+    /// One for each broker, in the order of their ids.
+    pub fn databases(&self, brokers: u16) -> Vec<String> {
+        let stem = format!("ottla-{}{}", self.cluster, if self.is_second { ".b" } else { "" });
+        match brokers {
+            1 => vec![stem],
+            _ => (1..=brokers).map(|broker| format!("{stem}.{broker}")).collect(),
+        }
+    }
+
+    pub fn in_any_size(&self) -> Vec<String> {
+        let mut databases = Vec::new();
+        for brokers in SIZES {
+            databases.append(&mut self.databases(brokers));
+        }
+        databases
+    }
+
+    fn other(&self) -> Self {
+        Self { cluster: self.cluster.clone(), is_second: !self.is_second }
+    }
+
+    fn pointer(&self) -> String {
+        format!("ottla-{}.shelf", self.cluster)
+    }
+}
+
+/// Of the room that is kept back for a cluster, on whichever shelf it is.
+pub fn reserve_name(cluster: &str) -> String {
+    format!("ottla-{cluster}.room")
+}
+
+/// All that a cluster of this name can have.
+pub fn all_database_names(cluster: &str) -> Vec<String> {
+    let first = Shelf::first(cluster);
+    let mut databases = vec![reserve_name(cluster), first.pointer()];
+    databases.append(&mut first.in_any_size());
+    databases.append(&mut first.other().in_any_size());
+    databases
+}
