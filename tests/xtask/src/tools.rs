@@ -3,6 +3,7 @@
 //!
 //! All of it is got while the first suites run. A suite waits for its own tools only, and hears why if one is missing.
 
+mod conda;
 pub mod debian;
 mod go;
 pub mod node;

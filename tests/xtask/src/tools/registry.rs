@@ -1,4 +1,5 @@
-//! Programs of the Rust registry, built by cargo into our own folder unless the right ones are on the PATH.
+//! Programs of the Rust registry, built by cargo into our own folder unless the right ones are on the PATH, or can be
+//! had ready-made (`conda.rs`).
 
 use std::{
     collections::BTreeSet,
@@ -8,13 +9,14 @@ use std::{
     time::Instant,
 };
 
-use super::{Tool, Toolbox, path};
+use super::{Tool, Toolbox, conda, path};
 use crate::{
     run::{self, group},
     verify::log::Log,
 };
 
 const WASM_PACK: &str = "0.15.1";
+const WASM_PACK_OLDEST: &str = "0.14.0";
 const GECKODRIVER: &str = "0.37.1";
 
 /// How exactly the version must be ours.
@@ -22,8 +24,8 @@ const GECKODRIVER: &str = "0.37.1";
 enum Need {
     /// It reads what the library of the same version wrote.
     Exactly,
-    /// Any that is no older.
-    AtLeast,
+    /// Any that is no older than that.
+    AtLeast(&'static str),
 }
 
 #[derive(Debug)]
@@ -53,7 +55,7 @@ fn all(bindgen: String) -> [Program; 3] {
             tool: Tool::WasmPack,
             package: "wasm-pack",
             version: WASM_PACK.to_owned(),
-            need: Need::AtLeast,
+            need: Need::AtLeast(WASM_PACK_OLDEST),
             programs: &["wasm-pack"],
             arguments: &["--locked"],
         },
@@ -61,7 +63,7 @@ fn all(bindgen: String) -> [Program; 3] {
             tool: Tool::Geckodriver,
             package: "geckodriver",
             version: GECKODRIVER.to_owned(),
-            need: Need::AtLeast,
+            need: Need::AtLeast(GECKODRIVER),
             programs: &["geckodriver"],
             arguments: &["--locked"],
         },
@@ -80,7 +82,7 @@ pub fn get(toolbox: &Toolbox, wanted: &BTreeSet<Tool>) {
         toolbox.settle(program.tool, Ok(at.unwrap_or_default()));
     }
     for (_, program) in missing {
-        toolbox.settle(program.tool, program.install());
+        toolbox.settle(program.tool, program.fetch().map_or_else(|| program.install(), Ok));
     }
 }
 
@@ -96,7 +98,8 @@ impl Program {
         let ours = path::our_folder().join("bin");
         match path::in_folder(&ours, self.programs[0]) {
             Some(_) => self.right_one_in(&ours),
-            None => self.right_one_in(path::find(self.programs[0])?.parent()?),
+            None => (self.right_one_in(&conda::folder(self.package)))
+                .or_else(|| self.right_one_in(path::find(self.programs[0])?.parent()?)),
         }
     }
 
@@ -111,8 +114,14 @@ impl Program {
         let Some(found) = version_said(said) else { return false };
         match self.need {
             Need::Exactly => found == self.version,
-            Need::AtLeast => numbers(found) >= numbers(&self.version),
+            Need::AtLeast(oldest) => numbers(found) >= numbers(oldest),
         }
+    }
+
+    /// In seconds, where building it takes minutes.
+    fn fetch(&self) -> Option<PathBuf> {
+        let Need::AtLeast(oldest) = self.need else { return None };
+        self.right_one_in(&conda::get(self.package, oldest)?)
     }
 
     fn install(&self) -> Result<PathBuf, String> {
