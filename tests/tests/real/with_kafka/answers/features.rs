@@ -6,7 +6,7 @@ use super::{compare_clusters, text, with};
 
 #[test]
 fn features_stay_where_they_are_or_are_refused() {
-    let cases: [&[(&str, i16)]; 8] = [
+    let cases: [&[(&str, i16)]; 10] = [
         &[],
         &[("group.version", 1)],
         &[("group.version", 1), ("transaction.version", 2)],
@@ -15,6 +15,8 @@ fn features_stay_where_they_are_or_are_refused() {
         &[("transaction.version", -1)],
         &[("none.version", 1)],
         &[("group.version", 1), ("none.version", 1)],
+        &[("transaction.version", 99), ("transaction.version", 2)],
+        &[("transaction.version", 2), ("transaction.version", 99)],
     ];
     compare_clusters(|both| {
         for (version, levels) in (0..=2).flat_map(|version| cases.map(|levels| (version, levels))) {
