@@ -10,6 +10,7 @@ use std::{
     ops::ControlFlow,
     pin::{Pin, pin},
     task::{Context, Poll},
+    time::Duration,
 };
 
 use bytes::Bytes;
@@ -31,6 +32,9 @@ pub use memory::MemoryStorage;
 
 /// Turns that may be taken before their effects are done: several appends of one batch share a commit.
 const TURNS_PER_BATCH: u32 = 32;
+/// After so long without a wait the loop gives way to what else its thread runs, such as the readers of connections. Storage in
+/// memory never makes it wait, and a compaction asks for one load after the other.
+const STRETCH: Duration = Duration::from_millis(10);
 
 /// One log dir: files that grow at their end and small documents, in one namespace of relative paths.
 ///
@@ -169,6 +173,7 @@ where
         calls: Vec::new(),
         effects: Vec::new(),
         may_tick: true,
+        stretch: Stretch::default(),
     };
     let mut commits = FuturesOrdered::new();
     let mut reads = FuturesUnordered::new();
@@ -185,10 +190,16 @@ where
                 if taken > 0 {
                     return Poll::Ready(false);
                 }
+                if turns.stretch.is_over {
+                    turns.stretch = Stretch { is_inbox_first: !turns.stretch.is_inbox_first, ..Stretch::default() };
+                    context.waker().wake_by_ref();
+                    return Poll::Pending;
+                }
                 if turns.inbox.is_none() && commits.is_empty() && reads.is_empty() && lists.is_empty() {
                     return Poll::Ready(true);
                 }
                 if timer.poll(context, turns.deadline, |at| clock.sleep_until(at)).is_pending() {
+                    turns.stretch = Stretch::default();
                     return Poll::Pending;
                 }
                 turns.may_tick = true;
@@ -256,6 +267,16 @@ struct Turns<'a, M: Machine, C, O> {
     effects: Vec<Effect<M::Answer>>,
     /// Not between a tick and the next input or timer: a machine whose deadline did not move would tick forever.
     may_tick: bool,
+    stretch: Stretch,
+}
+
+/// The turns since the loop last waited or gave way.
+#[derive(Default)]
+struct Stretch {
+    began: Option<Instant>,
+    is_over: bool,
+    /// Else storage is. Where both always have more, they have a stretch each.
+    is_inbox_first: bool,
 }
 
 impl<M: Machine, C: Clock, O: Observer<M>> Turns<'_, M, C, O> {
@@ -268,11 +289,15 @@ impl<M: Machine, C: Clock, O: Observer<M>> Turns<'_, M, C, O> {
         let mut taken = 0;
         while taken < TURNS_PER_BATCH {
             let now = self.clock.now();
+            self.stretch.is_over = now.monotonic >= *self.stretch.began.get_or_insert(now.monotonic) + STRETCH;
+            if self.stretch.is_over {
+                break;
+            }
             let is_due = self.deadline.is_some_and(|deadline| deadline <= now.monotonic);
             if is_due && self.may_tick {
                 self.may_tick = false;
                 self.take(now, Input::Tick);
-            } else if let Some(input) = poll_work(context).or_else(|| self.poll_inbox(context)) {
+            } else if let Some(input) = self.next_input(context, &mut poll_work) {
                 self.may_tick = true;
                 self.take(now, input);
             } else {
@@ -281,6 +306,17 @@ impl<M: Machine, C: Clock, O: Observer<M>> Turns<'_, M, C, O> {
             taken += 1;
         }
         taken
+    }
+
+    fn next_input(
+        &mut self,
+        context: &mut Context<'_>,
+        mut poll_work: impl FnMut(&mut Context<'_>) -> Option<Input<M::Call>>,
+    ) -> Option<Input<M::Call>> {
+        match self.stretch.is_inbox_first {
+            true => self.poll_inbox(context).or_else(|| poll_work(context)),
+            false => poll_work(context).or_else(|| self.poll_inbox(context)),
+        }
     }
 
     fn take(&mut self, now: Now, input: Input<M::Call>) {

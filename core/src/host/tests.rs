@@ -100,6 +100,8 @@ fn missing() -> StorageError {
 struct Outside {
     done: RefCell<Vec<String>>,
     time: Cell<u64>,
+    /// What passes with each look at the clock.
+    step: u64,
     /// Timers before this moment have rung.
     rung: Cell<u64>,
     slept_until: RefCell<Vec<u64>>,
@@ -134,7 +136,7 @@ impl Transport for &Outside {
 
 impl Clock for &Outside {
     fn now(&self) -> Now {
-        Now { monotonic: Instant(self.time.get()), wall: Timestamp(0) }
+        Now { monotonic: Instant(self.time.replace(self.time.get() + self.step)), wall: Timestamp(0) }
     }
     fn sleep_until(&self, at: Instant) -> impl Future<Output = ()> {
         self.slept_until.borrow_mut().push(at.0);
@@ -211,6 +213,19 @@ fn effects_are_done_in_order_and_their_results_are_inputs() {
     assert_eq!(machine.heard, ["call", "loaded 7 5", "failed 7 Missing", "listed 7 0"]);
     let expected = ["write 1 3", "pause 1", "resume 1", "dial 2", "close 1", "flush"];
     assert_eq!(outside.done.borrow()[..6], expected);
+}
+
+#[test]
+fn storage_that_never_waits_and_a_full_inbox_take_turns_and_give_way() {
+    let (gate, outside) = (Gate::default(), Outside { step: 1_000, ..Outside::default() });
+    let machine = drive(Notes::default(), &gate, &outside, |mut sender, go_on| {
+        call(&mut sender, (0..50).map(|_| Effect::Load { io: IoId(7), file: "here".into(), at: 0, len: 5 }).collect());
+        go_on();
+        (0..50).for_each(|_| bytes(&mut sender, 1));
+        (0..20).for_each(|_| go_on());
+    });
+    let runs: Vec<usize> = machine.heard.chunk_by(|one, next| one == next).map(<[_]>::len).collect();
+    assert_eq!((runs.iter().sum::<usize>(), runs.iter().max()), (101, Some(&10)), "{runs:?}");
 }
 
 #[test]
