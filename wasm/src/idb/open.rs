@@ -50,10 +50,13 @@ impl Database {
     pub(super) async fn open(name: &str, may_create: bool) -> Result<Self, StorageError> {
         let failed = |why: JsValue| storage_error(Outcome::Definite, &why);
         let request = factory()?.open_with_u32(name, FORMAT_VERSION).map_err(failed)?;
+        // A browser aborts for reasons of its own too, and who takes a database for missing may remove what belongs to it.
+        let is_missing = Rc::new(Cell::new(false));
         let upgrade = Closure::<dyn FnMut(Event)>::new({
-            let request = request.clone();
+            let (request, is_missing) = (request.clone(), Rc::clone(&is_missing));
             move |_| {
                 if let (false, Some(transaction)) = (may_create, request.transaction()) {
+                    is_missing.set(true);
                     // Undoes its creation.
                     let _ = transaction.abort();
                     return;
@@ -72,7 +75,7 @@ impl Database {
             _ => request.set_onupgradeneeded(None),
         }
         let database = ended.map_err(|error| match error.kind {
-            StorageErrorKind::Aborted if !may_create => missing(name),
+            StorageErrorKind::Aborted if is_missing.get() => missing(name),
             _ => later_version_in_words(name, error),
         })?;
         let database = database.unchecked_into::<IdbDatabase>();

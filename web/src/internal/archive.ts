@@ -111,7 +111,8 @@ async function pack(all: Files[]): Promise<Blob> {
 
 /**
  * Reads the file twice: what is wrong with it as a whole, or with the options, is found before anything is written. `start` opens
- * what was imported, beside the cluster that it is to replace; where that fails, nothing of it stays.
+ * what was imported, beside the cluster that it is to replace; where that fails, it is removed. What an engine leaves that was
+ * ended meanwhile goes when the name is next opened or deleted.
  */
 export async function importCluster(
   native: Native,

@@ -190,7 +190,7 @@ export class Session extends Changing {
     }
   }
 
-  /** Replaces the cluster by the file's. Where that fails, the cluster is as it was. */
+  /** Replaces the cluster by the file's. Where that fails before its very last step, the cluster is as it was. */
   async import(file: Blob): Promise<void> {
     if (this.job) return;
     // The engine would refuse it too, but only after what is in memory has ended.

@@ -84,7 +84,10 @@ export class Cluster implements AsyncDisposable {
     await removeCluster(name);
   }
 
-  /** A cluster made of a file that `export` gave. */
+  /**
+   * A cluster made of a file that `export` gave. Where that fails, the name has the cluster that it had; but if storage or the
+   * Worker fails in the last step, it may have the imported one, whole.
+   */
   static async import(file: Blob, options: ImportOptions = {}): Promise<Cluster> {
     checkNames('options', options, { ...OPTIONS, replace: 1 });
     const { replace = false, ...others } = options;
