@@ -132,7 +132,7 @@ impl Broker {
     pub fn parked(&self) -> Parked {
         let unpacking = |api| self.waits.unpacking.asks().filter(|ask| ask.api == api).count();
         Parked {
-            produce: (self.waits.produce.len() + self.waits.behind.len() + unpacking(Api::Produce)) as u32,
+            produce: (self.waits.produce.len() + self.waits.behind().count() + unpacking(Api::Produce)) as u32,
             fetch: (self.waits.fetch.len() - self.waits.fetch.replicas()) as u32,
             replica_fetch: self.waits.fetch.replicas() as u32,
             list_offsets: (self.waits.list_offsets.len() + unpacking(Api::ListOffsets)) as u32,
@@ -359,7 +359,7 @@ impl Broker {
     }
 
     pub fn on_tick(&mut self, turn: &mut Turn<'_>) {
-        self.network.on_tick(turn, &self.topics.catalog.config);
+        self.network.on_tick(turn, &self.topics.catalog.config, &self.waits.unpacking);
         self.topics.on_tick(turn);
         let mut released = self.waits.produce.expire(turn);
         released.extend(self.waits.commit.expire(turn));
@@ -370,7 +370,6 @@ impl Broker {
         released.extend(self.groups.on_tick(turn, &mut self.topics));
         self.transactions.note_version(&self.topics);
         released.extend(self.transactions.on_tick(turn, &mut self.topics));
-        self.waits.unpacking.on_tick(turn.now.monotonic);
         released.extend(handlers::unpack(turn, &mut self.topics, &mut self.waits));
         self.answer_all(turn, released);
     }

@@ -50,7 +50,7 @@ impl Handlers {
         if self.slots.len() < count {
             self.slots.resize(count, None);
         }
-        let is_resting = topics.dir.queued_bytes() > QUEUED_BYTES_MAX;
+        let is_resting = is_storage_behind(topics);
         for (slot, handler) in self.slots.iter_mut().take(count).zip(0..) {
             if slot.is_some() || is_resting {
                 continue;
@@ -79,6 +79,10 @@ impl Handlers {
     pub fn next_deadline(&self) -> Option<Instant> {
         self.slots.iter().flatten().map(|(due, _)| *due).min()
     }
+}
+
+fn is_storage_behind(topics: &Topics) -> bool {
+    topics.dir.queued_bytes() > QUEUED_BYTES_MAX
 }
 
 /// Handles one request. Gives what became of it.
@@ -200,17 +204,21 @@ pub(super) fn on_produce(
     {
         return Ok(waits.asking.park(turn, ask, body, asking));
     }
-    let produce = produce::Checking::new(ask, request, body.len() as u64, verified.unwrap_or_default());
+    let produce = produce::Checking::new(ask, request, body, verified.unwrap_or_default());
     Ok(topics.on_produce(turn, produce, waits))
 }
 
-/// Goes on with those that wait to unpack batches, as far as the share goes.
+/// At a tick: goes on with those that wait to unpack batches, as far as the share goes.
 pub(super) fn unpack(turn: &mut Turn<'_>, topics: &mut Topics, waits: &mut Waits) -> Released {
+    waits.unpacking.on_tick(turn.now.monotonic, is_storage_behind(topics));
     let mut released = Released::new();
     while let Some(next) = waits.unpacking.take_next(turn) {
         let ask = next.ask();
         let handled = match next {
             Unpacking::Produce(produce) => topics.on_produce(turn, produce, waits),
+            Unpacking::Unread(ask, body, verified) => {
+                on_produce(turn, topics, waits, (ask, body), Some(verified)).unwrap_or_else(Handled::Close)
+            }
             Unpacking::Search(search) => waits.list_offsets.go_on(turn, topics, &mut waits.unpacking, search),
         };
         released.push((ask, handled));

@@ -42,7 +42,7 @@ pub(super) type Released = Vec<(Ask, Handled)>;
 pub(super) struct Waits {
     pub asking: AskingWaits,
     pub unpacking: UnpackingWaits,
-    pub behind: Behind,
+    behind: Behind,
     pub produce: ProduceWaits,
     pub fetch: FetchWaits,
     pub list_offsets: ListOffsetsWaits,
@@ -80,7 +80,7 @@ impl Waits {
         let reads = self.fetch.requests().chain(self.list_offsets.requests());
         let changes = self.delete_records.requests().chain(self.commit.requests());
         let unpacking = self.unpacking.asks().map(|ask| ask.request);
-        let appends = self.asking.requests().chain(self.behind.keys().copied()).chain(self.produce.requests());
+        let appends = self.asking.requests().chain(self.behind()).chain(self.produce.requests());
         appends.chain(unpacking).chain(reads).chain(changes).chain(self.peer.requests()).chain(self.forward.requests())
     }
 
@@ -88,7 +88,7 @@ impl Waits {
     pub fn on_closed(&mut self, connection: ConnectionId) {
         self.asking.on_closed(connection);
         self.unpacking.on_closed(connection);
-        self.behind.retain(|_, (ask, ..)| ask.connection != connection);
+        self.behind.remove(&connection);
         self.produce.on_closed(connection);
         self.fetch.on_closed(connection);
         self.list_offsets.on_closed(connection);

@@ -157,7 +157,7 @@ words! {
         Idle = "idle",
         /// A frame did not come whole while others waited for the memory that was set aside for it.
         Unfinished = "unfinished",
-        /// A large request waited at its own wish while others waited for its memory.
+        /// A large request waited at its own wish, or any to be unpacked, while others waited for its memory.
         Hoarding = "hoarding",
         /// A request that the active controller answers got no answer from any.
         NoController = "no-controller",

@@ -9,6 +9,7 @@ use kafka_wire::{
 use kafka_wire_core::{ApiVersion, KafkaDecode, KafkaEncode};
 use ottla_core::{
     broker::stages::{Span, StageTimes},
+    effect::NodeCall,
     error::ErrorCode,
     record::{BatchBuilder, Compression},
     time::Timestamp,
@@ -114,7 +115,7 @@ fn what_was_checked_for_a_topic_does_not_get_into_the_next_of_its_name() {
 #[test]
 fn what_waits_with_acks_0_is_kept_after_its_producer_has_left() {
     let mut broker = started(sharing(), &[]);
-    broker.send(1, &[to_all(0, &padded(SHARE)), produce(6, 0, "behind")].concat());
+    broker.send(1, &[to_all(0, &padded(SHARE)), produce(6, 0, "behind"), produce(7, 1, "never answered")].concat());
     broker.hang_up(1);
     broker.wait(LONG);
     assert_eq!((appended(&broker), broker.machine.broker().unwrap().audit().request_bytes_counted), (41, 0));
@@ -139,6 +140,38 @@ fn a_request_grows_only_so_much_by_its_topics_codec() {
     broker.send(1, &to_all(1, &padded(1_000_000)));
     assert_eq!(offsets(&mut broker), [&[Ok(0); 34][..], &[Err(ErrorCode::RequestTimedOut); 6]].concat());
     assert_eq!(appended(&broker), 34);
+}
+
+#[test]
+fn eight_take_turns_and_the_others_follow() {
+    let mut broker = started(sharing(), &[]);
+    for connection in 10..30 {
+        broker.open(connection);
+        broker.send(connection, &to_all(1, &padded(SHARE)));
+    }
+    // Of a millisecond and three turns each: enough for eight times forty batches, and not for sixteen.
+    broker.wait(500);
+    assert_eq!(appended(&broker), 8 * 40);
+    broker.wait(LONG);
+    assert_eq!(appended(&broker), 20 * 40);
+}
+
+#[test]
+fn the_line_stands_while_storage_is_behind_and_gives_up_memory_that_others_wait_for() {
+    let mut broker = started(sharing(), &[("compression.type", "uncompressed")]);
+    let request = to_all(1, &padded(220_000));
+    broker.hold();
+    for connection in 10..22 {
+        broker.open(connection);
+        broker.send(connection, &request);
+    }
+    broker.wait(LONG);
+    // Eight are more than 64 MiB.
+    assert_eq!((appended(&broker), parked(&broker).0), (8 * 40, 4));
+    broker.call(NodeCall::LimitMemory { request_bytes: 1_000, hot_bytes: 1 << 30 });
+    broker.send(2, &frames::api_versions(1));
+    broker.wait(3 * LONG);
+    assert_eq!((10..22).filter(|connection| broker.is_closed(*connection)).count(), 4);
 }
 
 #[test]

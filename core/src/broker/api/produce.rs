@@ -193,7 +193,7 @@ impl Topics {
     }
 
     fn append_all(&mut self, turn: &mut Turn<'_>, produce: Checking, waits: &mut ProduceWaits) -> Handled {
-        let Checking { ask, request, verified, frame_bytes, keeps, checked, .. } = produce;
+        let Checking { ask, request, verified, body, keeps, checked, .. } = produce;
         let ProduceRequest { acks, timeout, topics, .. } = request;
         let hot_before = self.dir.hot_bytes();
         let mut answer = ProduceAnswer { topics: Vec::with_capacity(topics.len()) };
@@ -221,7 +221,7 @@ impl Topics {
             answer.topics.push(ProducedTopic { name, id, partitions: produced });
         }
         // What was refused or here already is as dead a weight as what is no record.
-        if keeps.buffer && self.dir.hot_bytes().saturating_sub(hot_before) * 2 < frame_bytes {
+        if keeps.buffer && self.dir.hot_bytes().saturating_sub(hot_before) * 2 < body.len() as u64 {
             awaited
                 .iter()
                 .for_each(|Awaited { id, .. }| self.partitions.get_mut(*id).into_iter().for_each(Partition::copy_last));

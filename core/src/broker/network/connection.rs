@@ -167,18 +167,16 @@ impl Connection {
                 Err(why) => return Next::Close(why),
             }
         }
-        // Only a Produce may follow, and only Produces: they are appended and answered in the order of the queue.
-        let may_follow = |request: &Request| {
-            request.ask.api == Api::Produce && self.in_hand.iter().all(|before| before.api == Api::Produce)
-        };
-        if !self.in_hand.is_empty() && !self.held.as_ref().is_some_and(may_follow) {
-            return Next::Held;
-        }
-        let Some(request) = self.held.take() else { return Next::Nothing };
+        let Some(request) = &self.held else { return Next::Nothing };
         let Ask { request: id, api, version, .. } = request.ask;
-        let bytes = std::mem::take(&mut self.reserved);
         let wants_answer =
             api != Api::Produce || !matches!(ProduceRequest::acks_of(request.body.clone(), version), Ok(0));
+        // Only a Produce may follow, and only Produces: they are appended and answered in the order of the queue. And only its like:
+        // when their peer leaves, those that want an answer end, and the others go on.
+        let may_follow =
+            |before: &InHand| api == Api::Produce && (before.api, before.wants_answer) == (api, wants_answer);
+        let Some(request) = self.held.take_if(|_| self.in_hand.iter().all(may_follow)) else { return Next::Held };
+        let bytes = std::mem::take(&mut self.reserved);
         self.in_hand.push_back(InHand { request: id, api, bytes, wants_answer, answer: None });
         Next::Request(request)
     }

@@ -123,7 +123,8 @@ fn who_does_not_lead_says_who_does() {
             let (request_id, api) = (turn.next_request(), Api::Produce);
             let (connection, listener) = (ConnectionId(7), Listener::Client);
             let ask = Ask { request: request_id, connection, listener, api, version, correlation: 5 };
-            let produce = crate::broker::api::produce::Checking::new(ask, request, 0, Verified::default());
+            let produce =
+                crate::broker::api::produce::Checking::new(ask, request, bytes::Bytes::new(), Verified::default());
             Asked { ask, handled: topics.on_produce(turn, produce, waits) }
         });
         let answer: ProduceResponse = asked.answer();

@@ -5,7 +5,9 @@
 
 use std::{collections::VecDeque, time::Duration};
 
-use super::list_offsets::OffsetSearch;
+use bytes::Bytes;
+
+use super::{asking::Verified, list_offsets::OffsetSearch};
 use crate::{
     broker::api::{Ask, Handled, produce::Checking},
     ids::{ConnectionId, RequestId},
@@ -18,7 +20,7 @@ use crate::{
 
 /// Unless `NetworkLimits` say otherwise.
 pub(in crate::broker) const SHARE: Effort = 16 << 20;
-/// So many take turns, as Kafka has handlers; the others wait for one of them to end. P3: only who has begun holds more than it sent.
+/// So many take turns, as Kafka has handlers; the others wait for one of them to end.
 const BEGUN_MAX: usize = 8;
 /// A rest is this part of the turn that spent the share, within bounds: a process that was paused has not worked for so long.
 const REST_PART: u32 = 4;
@@ -28,6 +30,8 @@ const REST_MAX: Duration = Duration::from_millis(100);
 #[derive(Clone, Debug)]
 pub(in crate::broker) enum Unpacking {
     Produce(Checking),
+    /// P3: a Produce further back is only the bytes that are counted for it. Read, it may be thirty times as much.
+    Unread(Ask, Bytes, Verified),
     Search(OffsetSearch),
 }
 
@@ -35,6 +39,7 @@ impl Unpacking {
     pub fn ask(&self) -> Ask {
         match self {
             Self::Produce(produce) => produce.ask,
+            Self::Unread(ask, ..) => *ask,
             Self::Search(search) => search.ask,
         }
     }
@@ -99,6 +104,12 @@ impl UnpackingWaits {
         self.connections.insert(connection);
         turn.note(Event::RequestParked { request, why: WaitReason::Unpacking });
         let place = if self.last == Some(request) { self.line.len().min(BEGUN_MAX - 1) } else { self.line.len() };
+        let unpacking = match unpacking {
+            Unpacking::Produce(produce) if place >= BEGUN_MAX => {
+                Unpacking::Unread(produce.ask, produce.body, produce.verified)
+            }
+            same => same,
+        };
         self.line.insert(place, unpacking);
         Handled::Parked
     }
@@ -121,9 +132,10 @@ impl UnpackingWaits {
         }
     }
 
-    pub fn on_tick(&mut self, now: Instant) {
+    pub fn on_tick(&mut self, now: Instant, is_storage_behind: bool) {
         self.share = match self.share {
             Share::Spent(at) => Share::RestsUntil(now + (now.since(at) / REST_PART).clamp(REST_MIN, REST_MAX)),
+            Share::RestsUntil(until) if until <= now && is_storage_behind => Share::RestsUntil(now + REST_MIN),
             Share::RestsUntil(until) if until <= now => Share::Left(self.whole_share),
             same => same,
         };
@@ -155,11 +167,11 @@ mod tests {
             waits.share.spend(Instant::from_millis(5), |effort| *effort += 9);
             assert_eq!((waits.share, waits.next_deadline()), (Share::Left(1), None));
             waits.share.spend(Instant::from_millis(7), |effort| *effort += 1);
-            waits.on_tick(Instant::from_millis(7 + worked));
+            waits.on_tick(Instant::from_millis(7 + worked), false);
             let until = Instant::from_millis(7 + worked + rests);
-            waits.on_tick(Instant(until.0 - 1));
+            waits.on_tick(Instant(until.0 - 1), false);
             assert_eq!((waits.share.is_spent(), waits.next_deadline()), (true, Some(until)));
-            waits.on_tick(until);
+            waits.on_tick(until, false);
             assert_eq!(waits.share, Share::Left(10));
         }
     }

@@ -29,8 +29,9 @@ const GROWN_BYTES_MAX: u64 = 32 << 20;
 pub(in crate::broker) struct Checking {
     pub ask: Ask,
     pub(super) request: ProduceRequest,
-    pub(super) verified: Verified,
-    pub(super) frame_bytes: u64,
+    pub verified: Verified,
+    /// What the request was read from.
+    pub body: Bytes,
     pub(super) keeps: Keeps,
     /// Of each batch so far, in the order of the request.
     pub(super) checked: Vec<(TopicPartition, Result<Valid, AppendRefused>)>,
@@ -42,13 +43,13 @@ pub(in crate::broker) struct Checking {
 }
 
 impl Checking {
-    pub fn new(ask: Ask, request: ProduceRequest, frame_bytes: u64, verified: Verified) -> Self {
-        let (keeps, checked) = (Keeps::of(&request.topics, frame_bytes), Vec::new());
+    pub fn new(ask: Ask, request: ProduceRequest, body: Bytes, verified: Verified) -> Self {
+        let (keeps, checked) = (Keeps::of(&request.topics, body.len() as u64), Vec::new());
         Self {
             ask,
             request,
             verified,
-            frame_bytes,
+            body,
             keeps,
             checked,
             next: (0, 0),
