@@ -86,6 +86,8 @@ fn compact(codec: Compression) -> (u64, Duration, Duration) {
         let batch = builder.finish(None).to_bytes();
         bytes += batch.len() as u64;
         assert_eq!(frames::produced(broker.ask(1, &frames::produce(2, 1, "t", 0, &batch))).error, 0);
+        // It may want to rest from decompressing.
+        broker.wait(2);
     }
     (broker.machine.longest, broker.machine.sum) = (Duration::ZERO, Duration::ZERO);
     broker.wait(120_000);
