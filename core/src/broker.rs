@@ -30,7 +30,7 @@ mod wait;
 
 use bytes::Bytes;
 
-pub use audit::Audit;
+pub use audit::{Audit, Parked};
 pub use network::NetworkLimits;
 pub use topics::Topics;
 
@@ -58,27 +58,6 @@ use crate::{
     turn::Turn,
     wire::Api,
 };
-
-/// How many requests are parked, by what they wait for: what the page shows of the purgatory.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Parked {
-    pub produce: u32,
-    /// Of consumers.
-    pub fetch: u32,
-    /// Of brokers that follow: they always wait for more.
-    pub replica_fetch: u32,
-    pub list_offsets: u32,
-    pub commit: u32,
-    pub groups: u32,
-    pub transactions: u32,
-}
-
-impl Parked {
-    /// Somebody waits who is no follower.
-    pub fn has_clients(&self) -> bool {
-        Self { replica_fetch: 0, ..*self } != Self::default()
-    }
-}
 
 /// A broker that serves.
 #[derive(Clone, Debug)]
@@ -127,19 +106,6 @@ impl Broker {
     pub fn limit_memory(&mut self, request_bytes: u64, hot_bytes: u64) {
         self.network.limit_memory(request_bytes);
         self.topics.dir.limit_memory(hot_bytes);
-    }
-
-    pub fn parked(&self) -> Parked {
-        let unpacking = |api| self.waits.unpacking.asks().filter(|ask| ask.api == api).count();
-        Parked {
-            produce: (self.waits.produce.len() + self.waits.behind().count() + unpacking(Api::Produce)) as u32,
-            fetch: (self.waits.fetch.len() - self.waits.fetch.replicas()) as u32,
-            replica_fetch: self.waits.fetch.replicas() as u32,
-            list_offsets: (self.waits.list_offsets.len() + unpacking(Api::ListOffsets)) as u32,
-            commit: (self.waits.commit.len() + self.waits.delete_records.len()) as u32,
-            groups: self.groups.parked() as u32,
-            transactions: (self.transactions.parked() + self.waits.asking.len()) as u32,
-        }
     }
 
     /// From here on peers are let in, and what they ask waits in `take_asked`.

@@ -1,9 +1,10 @@
-//! What an onlooker may ask of a broker as a whole, counted anew each time: the world's invariants do.
+//! What an onlooker may ask of a broker as a whole, counted anew each time: the page and the world's invariants do.
 
 use super::Broker;
 use crate::{
     ids::{RequestId, TopicPartition},
     sorted::SortedSet,
+    wire::Api,
 };
 
 /// What is in memory for requests, and what of it nobody works on.
@@ -26,7 +27,41 @@ pub struct Audit {
     pub missed: Option<TopicPartition>,
 }
 
+/// How many requests are parked, by what they wait for: what the page shows of the purgatory.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Parked {
+    pub produce: u32,
+    /// Of consumers.
+    pub fetch: u32,
+    /// Of brokers that follow: they always wait for more.
+    pub replica_fetch: u32,
+    pub list_offsets: u32,
+    pub commit: u32,
+    pub groups: u32,
+    pub transactions: u32,
+}
+
+impl Parked {
+    /// Somebody waits who is no follower.
+    pub fn has_clients(&self) -> bool {
+        Self { replica_fetch: 0, ..*self } != Self::default()
+    }
+}
+
 impl Broker {
+    pub fn parked(&self) -> Parked {
+        let unpacking = |api| self.waits.unpacking.asks().filter(|ask| ask.api == api).count();
+        Parked {
+            produce: (self.waits.produce.len() + self.waits.behind().count() + unpacking(Api::Produce)) as u32,
+            fetch: (self.waits.fetch.len() - self.waits.fetch.replicas()) as u32,
+            replica_fetch: self.waits.fetch.replicas() as u32,
+            list_offsets: (self.waits.list_offsets.len() + unpacking(Api::ListOffsets)) as u32,
+            commit: (self.waits.commit.len() + self.waits.delete_records.len()) as u32,
+            groups: self.groups.parked() as u32,
+            transactions: (self.transactions.parked() + self.waits.asking.len()) as u32,
+        }
+    }
+
     /// Takes time as requests are in hand: a look now and then, not one per request.
     pub fn audit(&self) -> Audit {
         let mut audit = self.network.audit();
