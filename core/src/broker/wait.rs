@@ -1,7 +1,8 @@
 //! Requests that cannot be answered yet: Kafka's purgatory, one file per kind of wait.
 //!
 //! A parked request is a row with a reason and a deadline. What may make its condition true hands over the partitions it
-//! touched; what it was waiting for decides the answer, once.
+//! touched; what it was waiting for decides the answer, once. Those in `unpacking` and `behind` have no deadline: they wait for
+//! the work before them.
 
 pub(super) mod asking;
 mod behind;

@@ -11,7 +11,7 @@ use crate::{
 /// Wrong records that one answer names, at most: a few bytes may decompress to very many (P3). So many are a full batch of
 /// librdkafka's.
 pub const RECORD_ERRORS_MAX: usize = 10_000;
-/// So many times as long does it take to compress records as to decompress them.
+/// Compressing records counts so many times as much as decompressing them: an estimate, for all codecs alike.
 const COMPRESSING: Effort = 8;
 const KEYLESS: &str = "Compacted topic cannot accept message without key";
 

@@ -30,7 +30,7 @@ const REST_MAX: Duration = Duration::from_millis(100);
 #[derive(Clone, Debug)]
 pub(in crate::broker) enum Unpacking {
     Produce(Checking),
-    /// P3: a Produce further back is only the bytes that are counted for it. Read, it may be thirty times as much.
+    /// P3: a Produce further back is only the bytes that are counted for it. Read, it may be many times as much.
     Unread(Ask, Bytes, Verified),
     Search(OffsetSearch),
 }
