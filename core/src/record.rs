@@ -15,7 +15,7 @@ pub mod varint;
 pub use batch::Batch;
 pub use builder::{BatchBuilder, ProducerStamp};
 pub use check::{BatchLimits, Checked, STORED_BYTES_MAX};
-pub use compression::{DECOMPRESSED_BYTES_MAX, Effort};
+pub use compression::{COMPRESSING, DECOMPRESSED_BYTES_MAX, Effort};
 pub use error::BatchError;
 pub use header::{BatchHeader, HEADER_BYTES};
 pub use records::{Header, Record, Records};

@@ -97,7 +97,12 @@ fn find_in(
     let leader_epoch = header.partition_leader_epoch;
     let records = batch()?.records(STORED_BYTES_MAX).ok()?;
     *effort += records.effort();
-    let first =
-        records.map_while(Result::ok).find(|record| record.timestamp >= at_or_after && record.offset >= from)?;
-    Some(TimestampSearch::Found { timestamp: first.timestamp, offset: first.offset, leader_epoch })
+    let first = records.map_while(Result::ok).find(|record| record.timestamp >= at_or_after && record.offset >= from);
+    match first {
+        Some(first) => Some(TimestampSearch::Found { timestamp: first.timestamp, offset: first.offset, leader_epoch }),
+        // P3: a header says -1 of records that are earlier than that, and so may all that follow.
+        None => {
+            (header.max_timestamp == Timestamp::NONE && header.record_count > 0).then_some(TimestampSearch::NotFound)
+        }
+    }
 }

@@ -17,6 +17,9 @@ pub const DECOMPRESSED_BYTES_MAX: usize = 64 * 1024 * 1024;
 /// Time, for a machine that has no clock within a turn: as many bytes as could have been decompressed in it.
 pub type Effort = u64;
 
+/// Compressing records counts so many times as much as decompressing them: an estimate, for all codecs alike.
+pub const COMPRESSING: Effort = 8;
+
 /// Ten bits may be a block of deflate, and its tables take microseconds.
 const BLOCK_EFFORT: Effort = 1024;
 /// Of one batch: they take no longer than its bytes may.
@@ -24,12 +27,22 @@ const BLOCKS_MAX: u64 = DECOMPRESSED_BYTES_MAX as Effort / BLOCK_EFFORT;
 
 impl Compression {
     pub fn compress(self, bytes: &[u8]) -> Vec<u8> {
+        self.compress_until(bytes, usize::MAX)
+    }
+
+    /// `None`: it would be more. The slow codecs break off there, which for 64 MiB saves seconds.
+    pub(super) fn compress_within(self, bytes: &[u8], bytes_max: usize) -> Option<Vec<u8>> {
+        Some(self.compress_until(bytes, bytes_max)).filter(|packed| packed.len() <= bytes_max)
+    }
+
+    /// What is more than `enough` may be torn.
+    fn compress_until(self, bytes: &[u8], enough: usize) -> Vec<u8> {
         match self {
             Self::None => bytes.to_vec(),
-            Self::Gzip => gzip::compress(bytes),
+            Self::Gzip => gzip::compress(bytes, enough),
             Self::Snappy => snappy::compress(bytes),
             Self::Lz4 => lz4::compress(bytes),
-            Self::Zstd => zstd::compress(bytes),
+            Self::Zstd => zstd::compress(bytes, enough),
         }
     }
 
@@ -81,6 +94,18 @@ fn require(holds: bool) -> Result<(), BatchError> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_slow_codecs_break_off_once_it_is_too_much() {
+        let plain: Vec<u8> = (0..300_000_u64).flat_map(|number| (number * number).to_string().into_bytes()).collect();
+        for codec in [Compression::Gzip, Compression::Zstd] {
+            let whole = codec.compress(&plain);
+            assert!(codec.decompress(&whole, plain.len()).as_ref() == Ok(&plain));
+            assert!(codec.compress_until(&plain, 1_000).len() < whole.len() / 10);
+            assert!(codec.compress_within(&plain, whole.len() - 1).is_none());
+            assert!(codec.compress_within(&plain, whole.len()) == Some(whole));
+        }
+    }
 
     #[test]
     fn blocks_of_nothing_take_effort_and_too_many_are_refused() {

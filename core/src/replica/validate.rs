@@ -11,8 +11,6 @@ use crate::{
 /// Wrong records that one answer names, at most: a few bytes may decompress to very many (P3). So many are a full batch of
 /// librdkafka's.
 pub const RECORD_ERRORS_MAX: usize = 10_000;
-/// Compressing records counts so many times as much as decompressing them: an estimate, for all codecs alike.
-const COMPRESSING: Effort = 8;
 const KEYLESS: &str = "Compacted topic cannot accept message without key";
 
 /// A batch that a topic takes, compressed as it will be kept.
@@ -109,8 +107,7 @@ pub(super) fn validate(
     };
     if let Some(codec) = other_codec(&header, config) {
         *effort += COMPRESSING * checked.effort.max(batch.size() as Effort);
-        batch = compress_again(&batch, codec)?;
-        check_size(&batch, config)?;
+        batch = compress_again(&batch, codec, config.message_bytes_max)?;
     }
     let max_timestamp = (config.timestamp_type == TimestampType::CreateTime).then_some(checked.max_timestamp);
     Ok(Valid { batch, max_timestamp })
@@ -139,7 +136,7 @@ fn limits(config: &TopicConfig, now: Timestamp) -> BatchLimits {
     }
 }
 
-fn compress_again(batch: &Batch, codec: Compression) -> Result<Batch, AppendRefused> {
+fn compress_again(batch: &Batch, codec: Compression, bytes_max: u32) -> Result<Batch, AppendRefused> {
     let header = batch.header();
     let mut builder = BatchBuilder::new(codec);
     for record in batch.records(DECOMPRESSED_BYTES_MAX).map_err(refused_batch)? {
@@ -152,7 +149,11 @@ fn compress_again(batch: &Batch, codec: Compression) -> Result<Batch, AppendRefu
         base_sequence: header.base_sequence,
         is_transactional: header.is_transactional(),
     });
-    Ok(builder.finish(producer))
+    builder.finish_within(producer, bytes_max as usize).ok_or_else(|| {
+        let message =
+            format!("In its topic's compression.type the record batch exceeds the maximum of {bytes_max} bytes");
+        AppendRefused::new(ErrorCode::MessageTooLarge, message)
+    })
 }
 
 /// The walk stops at the first record that is wrong. Only a batch that has one is read again, for all of them.

@@ -4,7 +4,7 @@ use super::keys::Keys;
 use crate::{
     ids::*,
     log::Log,
-    record::{Batch, BatchError, BatchHeader, Effort, Record, Records, STORED_BYTES_MAX},
+    record::{Batch, BatchError, BatchHeader, COMPRESSING, Compression, Effort, Record, Records, STORED_BYTES_MAX},
     sorted::{SortedMap, SortedSet},
     time::Timestamp,
 };
@@ -31,7 +31,7 @@ pub(super) struct Filter {
     now: Timestamp,
     /// Until when tombstones stay that are seen for the first time.
     horizon: Timestamp,
-    /// Bytes of all records that were looked at, decompressed.
+    /// Of all records that were looked at, or compressed again.
     effort: Effort,
 }
 
@@ -94,7 +94,7 @@ impl Filter {
         if header.record_count == 0 {
             return Ok(if is_last { Left::All } else { Left::Nothing });
         }
-        let mut kept = Vec::new();
+        let (mut kept, effort_before) = (Vec::new(), self.effort);
         if !self.is_aborted(header) {
             for record in self.records(batch)? {
                 let record = record?;
@@ -112,7 +112,12 @@ impl Filter {
             // Its sequence is what the next one has to follow (T08).
             true if is_last => Ok(Left::Part(batch.with_only(&[], None)?)),
             true => Ok(Left::Nothing),
-            false => Ok(Left::Part(batch.with_only(&kept, horizon)?)),
+            false => {
+                if header.compression()? != Compression::None {
+                    self.effort += COMPRESSING * (self.effort - effort_before);
+                }
+                Ok(Left::Part(batch.with_only(&kept, horizon)?))
+            }
         }
     }
 

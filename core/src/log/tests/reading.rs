@@ -331,6 +331,16 @@ fn the_largest_timestamp_is_found_where_it_was_first() {
     assert_eq!(shelf.find(shelf.log.search_max_timestamp(&mut 0)), Some((Timestamp(START + 41), 3)));
 }
 
+#[test]
+fn of_batches_from_before_all_time_only_one_is_searched() {
+    let (mut shelf, mut early) = (Shelf::new(config(1_000_000)), batch(1, 1_000, Timestamp(-2)));
+    early.stamp(crate::record::TimestampType::CreateTime, Timestamp::NONE);
+    (0..5).for_each(|_| _ = shelf.append(early.clone()).unwrap());
+    let mut effort = 0;
+    assert_eq!(shelf.find(shelf.log.search_max_timestamp(&mut effort)), None);
+    assert_eq!(effort, early.body_bytes().len() as u64);
+}
+
 proptest! {
     #![proptest_config(ProptestConfig::with_cases(48))]
     #[test]

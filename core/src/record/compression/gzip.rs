@@ -1,7 +1,7 @@
 //! Gzip (RFC 1952) around deflate: one member or several, its sums checked.
 
 use miniz_oxide::{
-    deflate::compress_to_vec,
+    deflate::core::{CompressorOxide, TDEFLFlush, compress_to_output, create_comp_flags_from_zip_params},
     inflate::{
         TINFLStatus,
         core::{
@@ -15,15 +15,19 @@ use super::{Blocks, require, take_array};
 use crate::record::{BatchError, crc::crc32};
 
 const HEAD: [u8; 10] = [0x1f, 0x8b, 8, 0, 0, 0, 0, 0, 0, 0xff];
-const LEVEL: u8 = 6;
+const LEVEL: i32 = 6;
 const HEAD_CRC_FLAG: u8 = 2;
 const EXTRA_FLAG: u8 = 4;
 const NAME_FLAG: u8 = 8;
 const COMMENT_FLAG: u8 = 16;
 
-pub(super) fn compress(bytes: &[u8]) -> Vec<u8> {
+pub(super) fn compress(bytes: &[u8], enough: usize) -> Vec<u8> {
     let mut member = HEAD.to_vec();
-    member.extend_from_slice(&compress_to_vec(bytes, LEVEL));
+    let mut state = CompressorOxide::new(create_comp_flags_from_zip_params(LEVEL, 0, 0));
+    compress_to_output(&mut state, bytes, TDEFLFlush::Finish, |deflated| {
+        member.extend_from_slice(deflated);
+        member.len() <= enough
+    });
     member.extend_from_slice(&crc32(bytes).to_le_bytes());
     member.extend_from_slice(&(bytes.len() as u32).to_le_bytes());
     member

@@ -13,9 +13,32 @@ const WINDOW_BYTES_MAX: u64 = 8 << 20;
 const RESERVED_FLAG: u8 = 8;
 /// With any of these a frame says how much it holds.
 const SIZE_FLAGS: u8 = 0xe0;
+/// Of a frame with a window of 128 KiB, and neither size nor sum. The library's is as long.
+const HEAD: [u8; 6] = [0x28, 0xb5, 0x2f, 0xfd, 0, 0x38];
+const SUM_BYTES: usize = 4;
+/// The most of which the library makes one block.
+const BLOCK_BYTES: usize = 128 * 1024 - 1;
+/// In the first byte of a block.
+const LAST_FLAG: u8 = 1;
 
-pub(super) fn compress(bytes: &[u8]) -> Vec<u8> {
-    compress_to_vec(bytes, CompressionLevel::Fastest)
+/// Each block is made by itself. Given more, ruzstd 0.9.1 may write one by the Huffman table of an attempt that it has thrown away,
+/// which nobody can read; and it finds no repeats across blocks anyway. They are one frame, since some clients read no second.
+pub(super) fn compress(bytes: &[u8], enough: usize) -> Vec<u8> {
+    let alone = |block: &[u8]| compress_to_vec(block, CompressionLevel::Fastest);
+    if bytes.len() <= BLOCK_BYTES {
+        return alone(bytes);
+    }
+    let (mut frame, mut last) = (HEAD.to_vec(), 0);
+    for own in bytes.chunks(BLOCK_BYTES).map(alone) {
+        last = frame.len();
+        frame.extend_from_slice(&own[HEAD.len()..own.len() - SUM_BYTES]);
+        frame[last] &= !LAST_FLAG;
+        if frame.len() > enough {
+            return frame;
+        }
+    }
+    frame[last] |= LAST_FLAG;
+    frame
 }
 
 pub(super) fn decompress(mut bytes: &[u8], bytes_max: usize, blocks: &mut Blocks) -> Result<Vec<u8>, BatchError> {
@@ -61,4 +84,32 @@ fn append_frame(
     require(flags & RESERVED_FLAG == 0)?;
     require(flags & SIZE_FLAGS == 0 || decoder.content_size() == (all.len() - start) as u64)?;
     require(decoder.get_checksum_from_data().is_none_or(|sum| Some(sum) == decoder.get_calculated_checksum()))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{config::batch::Compression, rng::Rng};
+
+    /// Two blocks of 255 symbols in equal numbers. The first would just shrink, but for a repeat that costs more than it saves.
+    fn barely_shrinking(seed: u64) -> Vec<u8> {
+        let mut rng = Rng::new(seed);
+        let mut block: Vec<u8> = [7; 3].into_iter().chain((0..255).cycle()).take(BLOCK_BYTES + 1).collect();
+        (1..block.len()).for_each(|at| block.swap(at, rng.below(at as u64 + 1) as usize));
+        let to = 40_000 + rng.below(80_000) as usize;
+        block.copy_within(to - 20_000..to - 19_995, to);
+        block.extend((0..=BLOCK_BYTES).map(|_| rng.below(255) as u8));
+        block
+    }
+
+    #[test]
+    fn a_block_behind_one_that_did_not_shrink_can_be_read() {
+        let mut spoilt_by_library = 0;
+        for plain in (0..20).map(barely_shrinking) {
+            let is_read = |frame: Vec<u8>| Compression::Zstd.decompress(&frame, plain.len()).as_ref() == Ok(&plain);
+            assert!(is_read(compress(&plain, usize::MAX)));
+            spoilt_by_library += u32::from(!is_read(compress_to_vec(&plain[..], CompressionLevel::Fastest)));
+        }
+        assert!(spoilt_by_library > 0, "the library is mended, and may make whole frames again");
+    }
 }
