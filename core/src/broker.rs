@@ -325,7 +325,7 @@ impl Broker {
     }
 
     pub fn on_tick(&mut self, turn: &mut Turn<'_>) {
-        self.network.on_tick(turn, &self.topics.catalog.config, &self.waits.unpacking);
+        self.network.on_tick(turn, &self.topics.catalog.config, |id| self.waits.unpacking.has(id));
         self.topics.on_tick(turn);
         let mut released = self.waits.produce.expire(turn);
         released.extend(self.waits.commit.expire(turn));
@@ -346,7 +346,7 @@ impl Broker {
         let coordinators = sooner(self.groups.next_deadline(), self.transactions.next_deadline());
         let coordinators = sooner(coordinators, self.transactions.next_marking(now));
         let own = sooner(sooner(stages, self.topics.next_deadline(now)), coordinators);
-        self.waits.deadlines().into_iter().fold(own, sooner)
+        self.waits.deadlines(handlers::is_storage_behind(&self.topics)).into_iter().fold(own, sooner)
     }
 
     /// The rest of a turn: requests that may go on do, answers go out, the commit is issued.

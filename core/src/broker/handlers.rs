@@ -81,7 +81,7 @@ impl Handlers {
     }
 }
 
-fn is_storage_behind(topics: &Topics) -> bool {
+pub(super) fn is_storage_behind(topics: &Topics) -> bool {
     topics.dir.queued_bytes() > QUEUED_BYTES_MAX
 }
 

@@ -24,7 +24,6 @@ use super::{
     request_queue::{Request, RequestQueue},
     respond::Response,
     stages::StageTimes,
-    wait::unpacking::{SHARE, UnpackingWaits},
 };
 use crate::{
     config::BrokerConfig,
@@ -67,7 +66,7 @@ impl Default for NetworkLimits {
             requests_in_hand_max: 1,
             request_memory_max: 256 * 1024 * 1024,
             fetch_sessions_max: crate::replica::fetch_session::SESSIONS_MAX,
-            unpacking_share: SHARE,
+            unpacking_share: 16 * 1024 * 1024,
         }
     }
 }
@@ -276,26 +275,26 @@ impl Network {
         processors.chain(own.into_iter().flatten()).min()
     }
 
-    pub fn on_tick(&mut self, turn: &mut Turn<'_>, config: &BrokerConfig, unpacking: &UnpackingWaits) {
+    pub fn on_tick(&mut self, turn: &mut Turn<'_>, config: &BrokerConfig, is_unpacking: impl Fn(ConnectionId) -> bool) {
         let now = turn.now.monotonic;
         if let Some((_, rested)) = self.resting.take_if(|(until, _)| *until <= now) {
             rested.iter().for_each(|id| self.make_runnable(*id));
         }
         if self.room.take_due(now) {
-            self.make_room(turn, unpacking);
+            self.make_room(turn, is_unpacking);
         }
         self.close_idle(turn, config);
     }
 
     /// Closes connections that announced a frame and do not send it, have much waiting at their own wish, or wait long to be
     /// unpacked, while others wait for what was set aside.
-    fn make_room(&mut self, turn: &mut Turn<'_>, unpacking: &UnpackingWaits) {
+    fn make_room(&mut self, turn: &mut Turn<'_>, is_unpacking: impl Fn(ConnectionId) -> bool) {
         let now = turn.now.monotonic;
         let is_late = |since: Option<Instant>| since.is_some_and(|since| since + room::PATIENCE <= now);
         self.close_each(turn, CloseReason::Unfinished, |connection| is_late(connection.awaited_since()));
         self.close_each(turn, CloseReason::Hoarding, |connection| {
             is_late(connection.hoarding_since())
-                || is_late(unpacking.has(connection.id).then_some(connection.last_active))
+                || is_late(is_unpacking(connection.id).then_some(connection.last_active))
         });
     }
 

@@ -63,10 +63,10 @@ impl Waits {
         }
     }
 
-    pub fn deadlines(&self) -> [Option<Instant>; 8] {
+    pub fn deadlines(&self, is_storage_behind: bool) -> [Option<Instant>; 8] {
         [
             self.asking.next_deadline(),
-            self.unpacking.next_deadline(),
+            self.unpacking.next_deadline(is_storage_behind),
             self.produce.next_deadline(),
             self.fetch.next_deadline(),
             self.list_offsets.next_deadline(),

@@ -156,8 +156,8 @@ fn eight_take_turns_and_the_others_follow() {
     assert_eq!(appended(&broker), 20 * 40);
 }
 
-#[test]
-fn the_line_stands_while_storage_is_behind_and_gives_up_memory_that_others_wait_for() {
+/// Four requests of connections 10 to 21 are in the line, which stands still.
+fn with_storage_behind() -> Driven<Node> {
     let mut broker = started(sharing(), &[("compression.type", "uncompressed")]);
     let request = to_all(1, &padded(220_000));
     broker.hold();
@@ -168,6 +168,21 @@ fn the_line_stands_while_storage_is_behind_and_gives_up_memory_that_others_wait_
     broker.wait(LONG);
     // Eight are more than 64 MiB.
     assert_eq!((appended(&broker), parked(&broker).0), (8 * 40, 4));
+    broker
+}
+
+#[test]
+fn the_line_goes_on_when_storage_has_caught_up_and_no_time_out_has_run_in_it() {
+    let mut broker = with_storage_behind();
+    broker.wait(11 * LONG);
+    broker.release();
+    broker.wait(LONG);
+    assert_eq!((appended(&broker), parked(&broker).0), (12 * 40, 0));
+}
+
+#[test]
+fn the_line_gives_up_memory_that_others_wait_for() {
+    let mut broker = with_storage_behind();
     broker.call(NodeCall::LimitMemory { request_bytes: 1_000, hot_bytes: 1 << 30 });
     broker.send(2, &frames::api_versions(1));
     broker.wait(3 * LONG);

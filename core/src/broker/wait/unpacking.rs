@@ -2,6 +2,8 @@
 //!
 //! Two kilobytes may take a tenth of a second, and a broker has one thread where Kafka has one for each handler. So it unpacks a
 //! share, rests from that while it hears everybody else, and gives the next share to the next in line.
+//!
+//! The line stands for Kafka's request queue, where no time-out runs: that of a Produce is for its replicas, and begins with its append.
 
 use std::{collections::VecDeque, time::Duration};
 
@@ -9,7 +11,10 @@ use bytes::Bytes;
 
 use super::{asking::Verified, list_offsets::OffsetSearch};
 use crate::{
-    broker::api::{Ask, Handled, produce::Checking},
+    broker::{
+        NetworkLimits,
+        api::{Ask, Handled, produce::Checking},
+    },
     ids::{ConnectionId, RequestId},
     record::Effort,
     sorted::SortedSet,
@@ -18,8 +23,6 @@ use crate::{
     turn::Turn,
 };
 
-/// Unless `NetworkLimits` say otherwise.
-pub(in crate::broker) const SHARE: Effort = 16 << 20;
 /// So many take turns, as Kafka has handlers; the others wait for one of them to end.
 const BEGUN_MAX: usize = 8;
 /// A rest is this part of the turn that spent the share, within bounds: a process that was paused has not worked for so long.
@@ -84,7 +87,7 @@ pub(in crate::broker) struct UnpackingWaits {
 
 impl Default for UnpackingWaits {
     fn default() -> Self {
-        Self::new(SHARE)
+        Self::new(NetworkLimits::default().unpacking_share)
     }
 }
 
@@ -124,19 +127,19 @@ impl UnpackingWaits {
         Some(next)
     }
 
-    pub fn next_deadline(&self) -> Option<Instant> {
+    /// A rest lasts while storage is behind, whose answer is a turn.
+    pub fn next_deadline(&self, is_storage_behind: bool) -> Option<Instant> {
         match self.share {
             Share::Left(_) => None,
             Share::Spent(at) => Some(at + Duration::from_micros(1)),
-            Share::RestsUntil(until) => Some(until),
+            Share::RestsUntil(until) => (!is_storage_behind).then_some(until),
         }
     }
 
     pub fn on_tick(&mut self, now: Instant, is_storage_behind: bool) {
         self.share = match self.share {
             Share::Spent(at) => Share::RestsUntil(now + (now.since(at) / REST_PART).clamp(REST_MIN, REST_MAX)),
-            Share::RestsUntil(until) if until <= now && is_storage_behind => Share::RestsUntil(now + REST_MIN),
-            Share::RestsUntil(until) if until <= now => Share::Left(self.whole_share),
+            Share::RestsUntil(until) if until <= now && !is_storage_behind => Share::Left(self.whole_share),
             same => same,
         };
     }
@@ -165,12 +168,14 @@ mod tests {
         for (worked, rests) in [(0, 1), (200, 50), (60_000, 100)] {
             let mut waits = UnpackingWaits::new(10);
             waits.share.spend(Instant::from_millis(5), |effort| *effort += 9);
-            assert_eq!((waits.share, waits.next_deadline()), (Share::Left(1), None));
+            assert_eq!((waits.share, waits.next_deadline(false)), (Share::Left(1), None));
             waits.share.spend(Instant::from_millis(7), |effort| *effort += 1);
             waits.on_tick(Instant::from_millis(7 + worked), false);
             let until = Instant::from_millis(7 + worked + rests);
             waits.on_tick(Instant(until.0 - 1), false);
-            assert_eq!((waits.share.is_spent(), waits.next_deadline()), (true, Some(until)));
+            assert_eq!((waits.share.is_spent(), waits.next_deadline(false)), (true, Some(until)));
+            waits.on_tick(until, true);
+            assert_eq!((waits.share.is_spent(), waits.next_deadline(true)), (true, None));
             waits.on_tick(until, false);
             assert_eq!(waits.share, Share::Left(10));
         }

@@ -121,7 +121,7 @@ impl Checking {
             .map_err(|refused| with_log_start(refused, partition.log().log_start_offset()))?;
         partition.check_writable(&topics.dir)?;
         if self.grown_bytes >= GROWN_BYTES_MAX && batch.header().compression() != Ok(Compression::None) {
-            // Every producer sends it again, and the batches before it no more.
+            // A producer that hears of it sends it again, and the batches before it no more.
             let why = "The batches before this one have grown too large by their topics' compression.type";
             return Err(AppendRefused::new(ErrorCode::RequestTimedOut, why));
         }

@@ -49,7 +49,8 @@ export const codesEn = {
     'Compaction keeps the last record of each key and the marker of each transaction that has a record left, keeps the order, and crosses neither HW nor LSO.',
   'invariant.S5': 'Indexes and leader-epoch cache agree with the log after truncation, crash and compaction.',
   'invariant.P1': 'Every request gets exactly one answer, in order on its connection, or the connection closes.',
-  'invariant.P2': 'What is parked leaves no later than its deadline and no earlier than its condition.',
+  'invariant.P2':
+    'What is parked leaves no later than its deadline and no earlier than its condition. A wait for a turn at decompression has no deadline.',
   'invariant.P3': 'Buffers, parked requests, fetch sessions and decompression stay within a bound that is set.',
   'invariant.P4': 'No bytes make anything panic.',
   'invariant.P5': 'The same inputs give the same trace digest, natively twice and in wasm.',

@@ -44,7 +44,7 @@ export const codesZhHans: Record<keyof typeof codesEn, Message> = {
     '压实保留每个键的最后一条消息，以及仍有消息留存的事务的标记，保持顺序，并且既不越过高水位也不越过 LSO。',
   'invariant.S5': '截断、崩溃和压实之后，索引和领导者纪元缓存都与日志一致。',
   'invariant.P1': '每个请求恰好得到一个应答，并且在其连接上按序返回；否则连接关闭。',
-  'invariant.P2': '暂存在 Purgatory 中的请求不会晚于期限离开，也不会早于条件成立离开。',
+  'invariant.P2': '暂存在 Purgatory 中的请求不会晚于期限离开，也不会早于条件成立离开。排队等待解压没有期限。',
   'invariant.P3': '缓冲区、暂存的请求、Fetch 会话和解压缩都保持在设定的上限之内。',
   'invariant.P4': '任何字节都不会引起崩溃（panic）。',
   'invariant.P5': '同样的输入得到同样的跟踪摘要：原生运行两次如此，在 wasm 中也是如此。',
