@@ -179,7 +179,7 @@ impl Cluster {
         let _lock = self.0.running()?.lock.clone();
         let switched = self.0.home.shelf.make_current().await.inspect_err(|_| self.kill());
         // By what the pointer says: a transaction that has failed may have been committed all the same.
-        let _ = Shelf::tidied(self.name()).await;
+        let _ = Shelf::tidy(self.name()).await;
         switched.map_err(Refusal::of_opening)?;
         if self.0.reserve.is_none() {
             // It was kept for the brokers that were replaced.

@@ -63,7 +63,7 @@ impl Import {
         }
         options.check_size(brokers)?;
         let lock = Rc::new(lock(name).await?);
-        let before = Shelf::current(name).await?;
+        let (before, _) = Shelf::current(name).await?;
         if !replace {
             for database in &before.in_any_size() {
                 if has_logs(database).await? {
@@ -142,7 +142,7 @@ impl Import {
     pub async fn give_up(&self) {
         let Some(staged) = self.staged.take() else { return };
         self.close();
-        let _ = Shelf::tidied(&staged.shelf.cluster).await;
+        let _ = Shelf::tidy(&staged.shelf.cluster).await;
     }
 
     fn close(&self) {

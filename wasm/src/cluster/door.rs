@@ -65,12 +65,12 @@ pub(super) async fn open(options: &StartOptions, staged: Option<Staged>) -> Resu
     }
     let (shelf, brokers, lock) = match options.open {
         Open::Exclusive => {
-            let (lock, shelf) = match staged {
-                Some(Staged { shelf, lock }) => (lock, shelf),
-                None => (Rc::new(lock(name).await?), Shelf::tidied(name).await?),
+            let (lock, named) = match staged {
+                Some(Staged { shelf, lock }) => (lock, Some(shelf)),
+                None => (Rc::new(lock(name).await?), Shelf::tidy(name).await?),
             };
-            let brokers = options.check_size(shelf.size().await?.or(options.brokers).unwrap_or(BROKERS))?;
-            (shelf, brokers, lock)
+            let (shelf, size) = Shelf::find(name, named).await?;
+            (shelf, options.check_size(size.or(options.brokers).unwrap_or(BROKERS))?, lock)
         }
         Open::ReadOnly => {
             let storages = snapshot(options).await?.into_iter().map(|memory| Ok(PageStorage::Memory(memory))).collect();
@@ -118,8 +118,8 @@ async fn fill_all(databases: &[String], sources: &[MemoryStorage]) -> Result<(),
 async fn snapshot(options: &StartOptions) -> Result<Vec<MemoryStorage>, Refusal> {
     let name = &options.name;
     let missing = || Refusal::new("cannot-open", format!("there is no cluster `{name}`"));
-    let shelf = Shelf::current(name).await?;
-    let databases = shelf.databases(options.check_size(shelf.size().await?.ok_or_else(missing)?)?);
+    let (shelf, size) = Shelf::current(name).await?;
+    let databases = shelf.databases(options.check_size(size.ok_or_else(missing)?)?);
     let sources = databases.iter().map(|name| IdbStorage::open_existing(name, Durability::Relaxed));
     let sources = most_of(together::all(sources).await)?;
     let read = async |source: Option<IdbStorage>| match source {

@@ -1,7 +1,7 @@
 //! A cluster's name has two sets of databases, so that an import is written beside what it replaces (decision 34).
 //!
-//! One more database, the pointer, says which of them is the cluster. Without it that is the first, and the second is empty:
-//! it is made before anything is put there, and removed last. Only who has the cluster's lock changes any of them.
+//! One more database, the pointer, says which of them is the cluster. It is there whenever both hold something:
+//! it is made before an import writes, and removed last. Only who has the cluster's lock changes any of them.
 
 use bytes::Bytes;
 use ottla_core::{
@@ -28,18 +28,32 @@ impl Shelf {
         Self { cluster: cluster.to_owned(), is_second: false }
     }
 
-    /// The one that is the cluster.
-    pub async fn current(cluster: &str) -> Result<Self, Refusal> {
-        Ok(Self::pointed_at(cluster).await?.unwrap_or_else(|| Self::first(cluster)))
+    /// The one that is the cluster, and its size.
+    pub async fn current(cluster: &str) -> Result<(Self, Option<u16>), Refusal> {
+        Self::find(cluster, Self::pointed_at(cluster).await?).await
     }
 
-    /// The same, with the other one emptied. What cannot be removed is in nobody's way, and goes the next time.
-    pub async fn tidied(cluster: &str) -> Result<Self, Refusal> {
-        let Some(current) = Self::pointed_at(cluster).await? else { return Ok(Self::first(cluster)) };
+    /// Empties the one that is not pointed at, and gives the other. What cannot be removed is in nobody's way, and goes the next time.
+    pub async fn tidy(cluster: &str) -> Result<Option<Self>, Refusal> {
+        let Some(current) = Self::pointed_at(cluster).await? else { return Ok(None) };
         if delete_all(&current.other().in_any_size()).await.is_ok() && !current.is_second {
             let _ = IdbStorage::delete(&current.pointer()).await;
         }
-        Ok(current)
+        Ok(Some(current))
+    }
+
+    /// The one that is `named`, or else the one that holds something: a browser may lose the pointer as it may any database.
+    pub async fn find(cluster: &str, named: Option<Self>) -> Result<(Self, Option<u16>), Refusal> {
+        let is_named = named.is_some();
+        let shelf = named.unwrap_or_else(|| Self::first(cluster));
+        let size = shelf.size().await?;
+        if !is_named
+            && size.is_none()
+            && let Some(size) = shelf.other().size().await?
+        {
+            return Ok((shelf.other(), Some(size)));
+        }
+        Ok((shelf, size))
     }
 
     async fn pointed_at(cluster: &str) -> Result<Option<Self>, Refusal> {
@@ -71,7 +85,7 @@ impl Shelf {
     }
 
     /// How many brokers it has. `None`: it is empty.
-    pub async fn size(&self) -> Result<Option<u16>, Refusal> {
+    async fn size(&self) -> Result<Option<u16>, Refusal> {
         let mut trouble = None;
         // The usual size first: a database that is missing takes longest to look for.
         for &brokers in SIZES.iter().rev() {

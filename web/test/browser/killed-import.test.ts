@@ -104,6 +104,15 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
     expect(found).toEqual([left, databases]);
   });
 
+  test('a browser that has lost the pointer has not lost the cluster', async () => {
+    const found = await tab.look(`${IN_PAGE}
+      await new Promise(lost => (indexedDB.deleteDatabase('ottla-mine.shelf').onsuccess = lost));
+      const found = [await refusal(Cluster.import(files.one, { name }))];
+      for (const open of ['read-only', 'exclusive']) found.push(await held(Cluster.start({ name, open })));
+      return found;`);
+    expect(found).toEqual(['exists', 'two', 'two']);
+  });
+
   test('imports follow one another, and whoever reads, copies, lists or deletes finds the last', async () => {
     const found = await tab.look(`${IN_PAGE}
       const imported = [];
