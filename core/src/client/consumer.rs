@@ -12,6 +12,8 @@
 //! Differs from the Java consumer
 //! - A listener is no callback: a poll tells what is to be given up, and what is new, in place of records.
 //! - Topics are not created by being read. A name that none can have is refused by `subscribe`, not by a poll.
+//! - A topic that is made anew is read as any new one is, not from the position in the one before.
+//! - A poll ends once it has unpacked 16 MiB.
 //! - It goes back to an earlier leader epoch once the cluster has long named no other.
 //! - It leaves it to a broker's session that partitions take turns at `fetch.max.bytes`; without one they are served in their order.
 
@@ -235,11 +237,15 @@ impl Consumer {
         }
     }
 
-    fn ask_for_topics(&mut self, now: Instant, questions: &mut Vec<(Errand, Question)>) {
-        let is_unknown = self.membership.target.is_unnamed(&self.topics)
+    fn wants_topics(&self, now: Instant, age_max: Duration) -> bool {
+        self.membership.target.is_unnamed(&self.topics)
             || self.lacks_led_topics()
-            || self.matching.as_ref().is_some_and(Matching::is_unknown);
-        if !is_unknown && !self.topics.is_wanted(now, self.options.metadata_age_max, self.partitions.keys()) {
+            || self.matching.as_ref().is_some_and(Matching::is_unknown)
+            || self.topics.is_wanted(now, age_max, self.partitions.keys())
+    }
+
+    fn ask_for_topics(&mut self, now: Instant, questions: &mut Vec<(Errand, Question)>) {
+        if !self.wants_topics(now, self.options.metadata_age_max) {
             return;
         }
         let mut names: Vec<String> = self.subscription.names().iter().map(|name| name.to_string()).collect();
@@ -281,7 +287,7 @@ impl Consumer {
                     self.topics.forget_all_but(&told, self.partitions.keys());
                 }
                 self.topics.on_told(now, told);
-                return !self.lacks_led_topics() && !self.topics.is_wanted(now, Duration::MAX, self.partitions.keys());
+                return !self.wants_topics(now, Duration::MAX);
             }
             (Errand::GroupTopics, Reply::Metadata(told)) => return self.on_group_topics(now, told),
             (_, Reply::JoinGroup(joined)) => self.on_joined(now, joined),

@@ -10,13 +10,13 @@ use super::{
     },
     fetch,
     group::{
-        consumer_group_heartbeat, find_coordinator, heartbeat, join_group, leave_group, offset_commit, offset_fetch,
-        sync_group,
+        OFFSETS_BY_NAME_UP_TO, consumer_group_heartbeat, find_coordinator, heartbeat, join_group, leave_group,
+        offset_commit, offset_fetch, sync_group,
     },
     message::{Answer, Head},
     metadata::{self, Place},
     offset_for_leader_epoch,
-    question::{ConfigResource, FetchFrom, SessionFetch},
+    question::{ConfigResource, FetchFrom, SessionFetch, SessionPartition},
     reply::{ClusterMetadata, GroupType},
 };
 use crate::{effect::Frame, error::ErrorCode, ids::*, wire::Api};
@@ -32,8 +32,6 @@ pub(super) enum Target<'a> {
 
 /// From which version on topics are said by id (KIP-516).
 const TOPIC_IDS_FROM: i16 = 13;
-/// And the last in which offsets are committed by a topic's name.
-const OFFSETS_BY_NAME_UP_TO: i16 = 9;
 /// As many milliseconds as a request can say.
 const WAIT_MAX: Duration = Duration::from_millis(i32::MAX as u64);
 
@@ -102,17 +100,18 @@ impl Question {
 
     /// The highest version that says where it goes as `place` can say it.
     pub(super) fn version_max(&self, place: &Place) -> i16 {
-        if matches!(self, Self::OffsetCommit { .. } | Self::OffsetFetch { .. }) {
-            return OFFSETS_BY_NAME_UP_TO;
-        }
-        let is_nameless = match self {
-            Self::Fetch(_) => place.topic_id.is_zero(),
-            Self::SessionFetch(fetch) => {
-                fetch.partitions.iter().chain(&fetch.forgotten).any(|partition| partition.topic_id.is_zero())
+        let has_no_id = |partition: &SessionPartition| partition.topic_id.is_zero();
+        match self {
+            Self::OffsetFetch { .. } => OFFSETS_BY_NAME_UP_TO,
+            Self::OffsetCommit { offsets, .. } if offsets.iter().any(|of| of.topic_id.is_zero()) => {
+                OFFSETS_BY_NAME_UP_TO
             }
-            _ => false,
-        };
-        if is_nameless { TOPIC_IDS_FROM - 1 } else { i16::MAX }
+            Self::Fetch(_) if place.topic_id.is_zero() => TOPIC_IDS_FROM - 1,
+            Self::SessionFetch(fetch) if fetch.partitions.iter().chain(&fetch.forgotten).any(has_no_id) => {
+                TOPIC_IDS_FROM - 1
+            }
+            _ => i16::MAX,
+        }
     }
 
     /// Whether the question is asked again after this error. Administrators hear of all but those that another broker or

@@ -11,24 +11,24 @@ pub(super) mod offset_fetch;
 pub(super) mod sync_group;
 pub(super) mod txn_offset_commit;
 
-use kafka_wire_core::StrBytes;
-
 use super::question::PartitionOffset;
 use crate::ids::PartitionIndex;
 
 /// What members of a classic group are, as they say (`ConsumerProtocol.PROTOCOL_TYPE`).
 const CONSUMERS: &str = "consumer";
+/// The last version in which offsets are committed and fetched by a topic's name.
+pub(super) const OFFSETS_BY_NAME_UP_TO: i16 = 9;
 
 /// Partitions of each topic together, in the order of the first of each.
-fn by_topic<T>(partitions: impl Iterator<Item = (String, T)>) -> impl Iterator<Item = (StrBytes, Vec<T>)> {
-    let mut topics: Vec<(String, Vec<T>)> = Vec::new();
+fn by_topic<K: PartialEq, T>(partitions: impl Iterator<Item = (K, T)>) -> impl Iterator<Item = (K, Vec<T>)> {
+    let mut topics: Vec<(K, Vec<T>)> = Vec::new();
     for (topic, partition) in partitions {
         match topics.iter_mut().find(|(name, _)| *name == topic) {
             Some((_, partitions)) => partitions.push(partition),
             None => topics.push((topic, vec![partition])),
         }
     }
-    topics.into_iter().map(|(topic, partitions)| (StrBytes::from(topic), partitions))
+    topics.into_iter()
 }
 
 impl PartitionOffset {

@@ -32,7 +32,8 @@ pub struct ClientOptions {
     pub interceptors: Vec<Interceptor>,
     /// Instead of `partitioner.class`.
     pub partitioner: Option<OwnPartitioner>,
-    /// Calls that are not answered. One more is refused (ours: the Java client makes its callers wait).
+    /// Calls that are not answered. One more is refused (ours: the Java client makes its callers wait). Those that flush,
+    /// close or end a transaction have as much room again.
     pub calls_max: u32,
     /// Largest answer that is read (ours: the Java client reads what it is sent). Above the 50 MiB of `fetch.max.bytes`.
     pub answer_bytes_max: u32,

@@ -192,6 +192,8 @@ pub struct MemberBeat {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PartitionOffset {
     pub topic: String,
+    /// Zero: whichever topic has the name.
+    pub topic_id: TopicId,
     pub partition: PartitionIndex,
     /// Of the next record to be read.
     pub offset: Offset,
@@ -202,9 +204,13 @@ pub struct PartitionOffset {
 }
 
 impl PartitionOffset {
+    pub fn new(topic: String, partition: PartitionIndex, offset: Offset) -> Self {
+        Self { topic, topic_id: TopicId::ZERO, partition, offset, leader_epoch: None, metadata: String::new() }
+    }
+
     pub fn of(of: &NamedPartition, position: Position) -> Self {
         let Position { offset, epoch: leader_epoch } = position;
-        Self { topic: of.topic.to_string(), partition: of.partition, offset, leader_epoch, metadata: String::new() }
+        Self { leader_epoch, ..Self::new(of.topic.to_string(), of.partition, offset) }
     }
 }
 

@@ -31,7 +31,8 @@ impl State {
     }
 
     pub fn on_ask(&mut self, turn: &mut Turn<'_>, id: CallId, question: Question) {
-        let is_full = self.unanswered() >= turn.options.calls_max;
+        let is_way_out = matches!(question, Question::Flush | Question::Close { .. } | Question::EndTransaction { .. });
+        let is_full = self.unanswered() >= turn.options.calls_max.saturating_mul(if is_way_out { 2 } else { 1 });
         if let Err(why) = question.check().and(if is_full { Err(ClientError::Full) } else { Ok(()) }) {
             if matches!(question, Question::Produce(_) | Question::SendOffsetsToTransaction { .. }) {
                 self.producer.on_not_taken();

@@ -117,7 +117,7 @@ impl From<&NamedPartition> for JsPartition {
 impl From<JsOffset> for PartitionOffset {
     fn from(offset: JsOffset) -> Self {
         let JsOffset { topic, partition, offset, metadata } = offset;
-        Self { topic, partition, offset, leader_epoch: None, metadata }
+        Self { metadata, ..Self::new(topic, partition, offset) }
     }
 }
 

@@ -46,8 +46,7 @@ export class LazyClient {
 async function takeLeave(opening: Promise<EngineClient> | undefined, last: unknown): Promise<void> {
   const client = await opening?.catch(() => undefined);
   try {
-    await client?.ask(last);
-    await client?.end();
+    await client?.ask(last).finally(() => client.end());
   } catch (error) {
     if (!(error instanceof OttlaError && error.code === 'closed')) throw error;
   }

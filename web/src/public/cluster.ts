@@ -150,8 +150,9 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * The records are kept, or refused, as one batch. After a time-out, an abort or KAFKA_STORAGE_ERROR it is unknown which, as in
-   * Kafka: a batch that was under way may still be read later. Records that join a waiting batch time out with it.
+   * The records go in their order, in batches of about 16 KiB. Rejects as the first that was refused: others may have been kept. After
+   * a time-out, an abort or KAFKA_STORAGE_ERROR it is unknown which, as in Kafka: a batch that was under way may still be read
+   * later. Records that join a waiting batch time out with it.
    */
   async produce(request: ProduceRequest): Promise<Produced> {
     checkNames('a batch', request, { topic: 1, partition: 1, records: 1, compression: 1, acks: 1, signal: 1 });

@@ -133,7 +133,7 @@ export interface ProduceRequest {
 export interface Produced {
   topic: string;
   partition: number;
-  /** -1 with acks=0. */
+  /** Of the first record; another producer's may lie between two batches. -1 with acks=0. */
   baseOffset: bigint;
   appendTime?: Date;
 }

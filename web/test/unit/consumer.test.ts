@@ -1,15 +1,15 @@
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import type { Clients } from '../../src/internal/clients.js';
 import { Consumer, type Received } from '../../src/public/client/consumer.js';
 
-/** A consumer whose engine gives these messages, then nothing, and what it was asked. */
-function consumerOf(offsets: bigint[]) {
+/** A consumer whose engine gives these messages, poll by poll, then nothing, and what it was asked. */
+function consumerOf(...polls: bigint[][]) {
   const asked: object[] = [];
-  const records = offsets.map(offset => ({ topic: 't', partition: 0, message: { offset } }));
+  const received = (offset: bigint) => ({ topic: 't', partition: 0, message: { offset } });
   const answer = async (what: object) => {
     asked.push(what);
-    if ('poll' in what) return { records: records.splice(0) };
-    return undefined;
+    if ('poll' in what) return { records: polls.shift()?.map(received) ?? [] };
+    return 'assignment' in what ? [{ topic: 't', partition: 0, position: 0n, lag: 0n }] : undefined;
   };
   const clients = {
     open: async () => ({ ask: answer, end: async () => {} }),
@@ -50,4 +50,26 @@ test('what a message was refused with ends the run, and the message comes again'
   });
   await expect(consumer.stopped).rejects.toThrow('no');
   expect(seeks(asked)).toEqual([seekTo(5n)]);
+});
+
+test('who reads slowly polls long before the group gives up on it', async () => {
+  vi.useFakeTimers({ toFake: ['performance'] });
+  onTestFinished(() => void vi.useRealTimers());
+  const { asked, consumer } = consumerOf([5n, 6n, 7n], [7n]);
+  for await (const { message } of consumer) {
+    vi.advanceTimersByTime(20_000);
+    if (message.offset < 7n) continue;
+    expect([asked.flatMap(Object.keys), seeks(asked)]).toEqual([['poll', 'seek', 'poll'], [seekTo(7n)]]);
+    break;
+  }
+});
+
+test('who disconnects hears once what it gives up, in time to commit', async () => {
+  const { asked, consumer } = consumerOf([]);
+  const revoked = vi.fn(() => consumer.commitOffsets());
+  await consumer.subscribe({ topics: ['t'], revoked });
+  await Promise.all([consumer.disconnect(), consumer.disconnect()]);
+  await consumer.disconnect();
+  expect(revoked.mock.calls).toEqual([[[{ topic: 't', partition: 0 }]]]);
+  expect(asked.flatMap(Object.keys)).toEqual(['subscribe', 'assignment', 'commit', 'close']);
 });

@@ -10,7 +10,7 @@ use crate::{
     client::ClientError,
     config::consumer::IsolationLevel,
     ids::*,
-    record::{Batch, Record, Records},
+    record::{Batch, Effort, Record, Records},
     sorted::{SortedSet, sort},
 };
 
@@ -52,8 +52,8 @@ impl Buffer {
         Self { failure: Some(why), ..Self::new(arrival, Vec::new(), IsolationLevel::ReadUncommitted, Vec::new()) }
     }
 
-    /// The next record from `position` on, which moves behind it. `None`: that was all.
-    pub fn next(&mut self, position: &mut Position) -> Result<Option<Record>, ClientError> {
+    /// The next record from `position` on, which moves behind it. `None`: that was all. A batch adds to `effort` when it is begun.
+    pub fn next(&mut self, position: &mut Position, effort: &mut Effort) -> Result<Option<Record>, ClientError> {
         loop {
             if let Some((records, epoch, last)) = &mut self.current {
                 match records.next().transpose().map_err(ClientError::Corrupt)? {
@@ -74,6 +74,7 @@ impl Buffer {
             let (epoch, last) = (batch.header().partition_leader_epoch, batch.header().last_offset());
             if self.is_given_out(&batch)? {
                 let records = batch.records(BATCH_BYTES_MAX).map_err(ClientError::Corrupt)?;
+                *effort += records.effort();
                 self.current = Some((records, epoch, last));
             } else {
                 *position = Position { offset: position.offset.max(last.saturating_add(1)), epoch: Some(epoch) };

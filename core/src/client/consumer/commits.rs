@@ -2,10 +2,13 @@
 
 use std::collections::VecDeque;
 
-use super::{Answered, Consumer, ConsumerError, errand::Errand, membership::Standing, rebalance::Rebalance};
+use super::{
+    Answered, Consumer, ConsumerError, NamedPartition, errand::Errand, membership::Standing, rebalance::Rebalance,
+};
 use crate::{
     client::{CallId, ClientError, Question, question::PartitionOffset},
     error::ErrorCode,
+    ids::TopicId,
     time::Instant,
 };
 
@@ -70,8 +73,16 @@ impl Consumer {
         self.commits.due_at = now + self.options.config.auto_commit_interval;
         self.commits.forget_own();
         if !offsets.is_empty() {
-            self.commits.queue.push_back(Commit { call: None, offsets, until: now + self.options.api_timeout });
+            self.queue_commit(now, None, offsets);
         }
+    }
+
+    fn queue_commit(&mut self, now: Instant, call: Option<CallId>, mut offsets: Vec<PartitionOffset>) {
+        for offset in offsets.iter_mut().filter(|offset| offset.topic_id.is_zero()) {
+            let held = self.partitions.get(&NamedPartition::new(&offset.topic, offset.partition));
+            offset.topic_id = held.map_or(TopicId::ZERO, |held| held.topic_id);
+        }
+        self.commits.queue.push_back(Commit { call, offsets, until: now + self.options.api_timeout });
     }
 
     /// Everything, or `offsets`. Answered once it is kept.
@@ -80,16 +91,17 @@ impl Consumer {
             let why = ClientError::from(ErrorCode::InvalidGroupId);
             return self.answers.push((call, Err(why)));
         }
+        if !self.lost.is_empty() {
+            // The application has yet to hear of that, and means partitions that are others' by now.
+            return self.answer_commit(Some(call), Err(ErrorCode::UnknownMemberId.into()));
+        }
         let offsets = offsets.unwrap_or_else(|| {
             self.note_worked_off();
             self.worked_off()
         });
         match offsets.is_empty() {
             true => self.answers.push((call, Ok(Answered::Done))),
-            false => {
-                let until = now + self.options.api_timeout;
-                self.commits.queue.push_back(Commit { call: Some(call), offsets, until });
-            }
+            false => self.queue_commit(now, Some(call), offsets),
         }
     }
 
@@ -134,6 +146,15 @@ impl Consumer {
 
     /// It is tried again where that may help: on another coordinator, or once the member knows its epoch.
     pub(super) fn on_commit_failed(&mut self, now: Instant, why: ClientError) {
+        let is_missing = why.code() == Some(ErrorCode::UnknownTopicOrPartition);
+        if is_missing && let Some(commit) = &mut self.commits.under_way {
+            // Had they been kept, they would have gone with their topic.
+            commit.offsets.retain(|offset| !self.topics.is_replaced(&offset.topic, offset.topic_id));
+            self.topics.is_stale = true;
+            if commit.offsets.is_empty() {
+                return self.on_commit_kept();
+            }
+        }
         let failed = self.commits.under_way.take();
         let is_stale = why.code() == Some(ErrorCode::StaleMemberEpoch);
         // The next heartbeat tells the member where it is.
@@ -142,7 +163,7 @@ impl Consumer {
         }
         // The offsets of the topics that are there are kept. Only who has asked may want to wait for one that is not.
         let is_own = failed.as_ref().is_some_and(|commit| commit.call.is_none());
-        let is_pointless = is_own && why.code() == Some(ErrorCode::UnknownTopicOrPartition);
+        let is_pointless = is_own && is_missing;
         match is_stale || !is_pointless && self.is_of_coordinator(&why) {
             true => failed.into_iter().for_each(|commit| self.commits.queue.push_front(commit)),
             false => self.answer_commit(failed.and_then(|commit| commit.call), Err(why)),

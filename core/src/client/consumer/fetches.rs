@@ -29,6 +29,9 @@ impl Consumer {
         let mut buffered: SortedSet<BrokerId> = SortedSet::new();
         for (of, partition) in self.partitions.iter().filter(|(of, partition)| self.subscription.reads(of, partition)) {
             let Some((leader, leader_epoch)) = self.topics.leader(of) else { continue };
+            if self.membership.target.is_by_ids() && self.topics.is_replaced(&of.topic, partition.topic_id) {
+                continue;
+            }
             let broker = partition.nearer(now).unwrap_or(leader);
             if partition.buffer.is_some() {
                 buffered.insert(broker);
@@ -100,7 +103,7 @@ impl Consumer {
 
     /// Whether it may be asked for again at once.
     fn on_records(&mut self, now: Instant, of: NamedPartition, asked: Asked, told: SessionRecords) -> bool {
-        let isolation = self.options.config.isolation;
+        let (isolation, first_place) = (self.options.config.isolation, self.first_place());
         let Some(partition) = self.partitions.get_mut(&of) else { return true };
         // It was given up meanwhile, is read from elsewhere, or has had another leader since.
         let is_awaited = partition.lease == asked.lease
@@ -108,6 +111,16 @@ impl Consumer {
             && matches!(partition.place, Place::At(position) if position.offset == asked.offset);
         if !is_awaited {
             return true;
+        }
+        // Only a leader's word counts for that: a broker that lags names the earlier topic in its metadata.
+        let is_served = told.error.as_ref().is_none_or(|why| why.code() == Some(ErrorCode::OffsetOutOfRange));
+        if is_served && !asked.topic_id.is_zero() {
+            let before = std::mem::replace(&mut partition.topic_id, asked.topic_id);
+            if !before.is_zero() && before != asked.topic_id {
+                partition.move_to(first_place);
+                (partition.lease, partition.worked_off, partition.end) = (self.last_lease.next(), None, -1);
+                return true;
+            }
         }
         if let Some(why) = told.error {
             self.on_refused(now, &of, asked, why);

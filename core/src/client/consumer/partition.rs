@@ -47,7 +47,7 @@ pub(super) enum Place {
 #[derive(Clone, Debug)]
 pub(super) struct Partition {
     pub lease: Lease,
-    /// Zero where it was not assigned by a group.
+    /// Of the topic that its place is in: as a coordinator has named it, or else as a leader has served it. Zero: not known yet.
     pub topic_id: TopicId,
     pub place: Place,
     /// Why it has no position, for the next poll.

@@ -8,7 +8,15 @@ use super::{
     membership::Standing,
     partition::{NamedPartition, Partition, Place, Position},
 };
-use crate::{client::ClientError, ids::*, record::Record, time::Instant};
+use crate::{
+    client::ClientError,
+    ids::*,
+    record::{Effort, Record},
+    time::Instant,
+};
+
+/// P3: each record that is given holds on to its whole batch, and a megabyte of those may be gigabytes unpacked.
+const EFFORT_MAX: Effort = 16 << 20;
 
 /// What a poll gives.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -55,7 +63,7 @@ impl Consumer {
     }
 
     fn take_records(&mut self) -> Result<Vec<ConsumerRecord>, ClientError> {
-        let mut taken = Vec::new();
+        let (mut taken, mut effort) = (Vec::new(), 0);
         let records_max = self.options.config.poll_records_max as usize;
         while taken.len() < records_max
             && let Some(first) = self.readable().filter_map(|(.., buffer)| Some(buffer.as_ref()?.arrival)).min()
@@ -64,10 +72,13 @@ impl Consumer {
                 while taken.len() < records_max
                     && let Some(records) = buffer.as_mut().filter(|records| records.arrival == first)
                 {
-                    match records.next(position) {
+                    match records.next(position, &mut effort) {
                         Ok(Some(record)) => {
                             let (topic, leader_epoch) = (Arc::clone(&of.topic), position.epoch);
                             taken.push(ConsumerRecord { topic, partition: of.partition, leader_epoch, record });
+                            if effort >= EFFORT_MAX {
+                                return Ok(taken);
+                            }
                         }
                         Ok(None) => *buffer = None,
                         // What was read before it is given first.

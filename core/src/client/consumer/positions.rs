@@ -20,6 +20,12 @@ use crate::{
 };
 
 impl Consumer {
+    /// Of a partition that it has not read.
+    pub(super) fn first_place(&self) -> Place {
+        let config = &self.options.config;
+        if config.group.is_empty() { Place::Reset(config.offset_reset) } else { Place::Committed }
+    }
+
     /// What its coordinator, or partitions' leaders, are asked of them.
     pub(super) fn look_up(&mut self, now: Now, questions: &mut Vec<(Errand, Question)>) {
         let named = |place: &dyn Fn(&Partition) -> bool| {

@@ -4,7 +4,11 @@ use super::{
     Consumer, ConsumerError,
     partition::{NamedPartition, Partition, Place, Position},
 };
-use crate::{client::ClientError, config::consumer::OffsetReset, ids::Offset};
+use crate::{
+    client::ClientError,
+    config::consumer::OffsetReset,
+    ids::{Offset, TopicId},
+};
 
 /// Where to go on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -26,9 +30,13 @@ impl Consumer {
             SeekTo::End => Place::Reset(OffsetReset::Latest),
         };
         // What is being asked of it was asked of another place.
-        let lease = self.last_lease.next();
+        let (lease, is_by_ids) = (self.last_lease.next(), self.membership.target.is_by_ids());
         let partition = self.assigned(of)?;
         partition.lease = lease;
+        if !is_by_ids {
+            // The application may know before the consumer that the topic was made anew.
+            partition.topic_id = TopicId::ZERO;
+        }
         partition.move_to(place);
         Ok(())
     }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use super::{
     Consumer,
     membership::Standing,
-    partition::{NamedPartition, Partition, Place},
+    partition::{NamedPartition, Partition},
 };
 use crate::{
     client::{ClientError, reply::ClusterMetadata},
@@ -134,10 +134,7 @@ impl Consumer {
             self.give_up_all(now);
         }
         (self.subscription, self.matching) = (Subscription::Assigned, None);
-        let place = match self.options.config.group.is_empty() {
-            true => Place::Reset(self.options.config.offset_reset),
-            false => Place::Committed,
-        };
+        let place = self.first_place();
         let partitions = SortedSet::from_iter(partitions).into_iter().map(|of| {
             let partition = before.remove(&of);
             let lease = self.last_lease.next();

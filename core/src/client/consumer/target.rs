@@ -28,6 +28,11 @@ impl Target {
         }
     }
 
+    /// Then a topic that was made anew is not read before it is assigned.
+    pub fn is_by_ids(&self) -> bool {
+        matches!(self, Self::Ids(_))
+    }
+
     /// Whether there are topics of which nobody knows the names yet.
     pub fn is_unnamed(&self, topics: &Topics) -> bool {
         matches!(self, Self::Ids(ids) if ids.iter().any(|of| topics.name(of.topic).is_none()))

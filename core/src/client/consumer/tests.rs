@@ -1,5 +1,6 @@
 //! A consumer, and what a cluster would say to it.
 
+mod anew;
 mod buffer;
 mod classic;
 mod commits;

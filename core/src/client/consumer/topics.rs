@@ -81,6 +81,11 @@ impl Topics {
         self.topics.get(name).map_or(TopicId::ZERO, |topic| topic.id)
     }
 
+    /// Whether the name is another topic's by now, as far as both are known.
+    pub fn is_replaced(&self, name: &str, id: TopicId) -> bool {
+        !id.is_zero() && ![TopicId::ZERO, id].contains(&self.id(name))
+    }
+
     /// 0: there is no such topic, as far as anybody has said.
     pub fn partitions(&self, name: &str) -> u32 {
         self.topics.get(name).map_or(0, |topic| topic.leaders.len() as u32)

@@ -4,9 +4,9 @@ use kafka_wire::{
     OffsetCommitRequest, OffsetCommitResponse,
     offset_commit_request::{OffsetCommitRequestPartition, OffsetCommitRequestTopic},
 };
-use kafka_wire_core::StrBytes;
+use kafka_wire_core::{StrBytes, Uuid};
 
-use super::by_topic;
+use super::{OFFSETS_BY_NAME_UP_TO, by_topic};
 use crate::{
     client::{
         ClientError,
@@ -15,6 +15,7 @@ use crate::{
     },
     effect::Frame,
     error::ErrorCode,
+    ids::TopicId,
 };
 
 pub(in crate::client) fn request(
@@ -36,29 +37,42 @@ pub(in crate::client) fn request(
         if head.version >= 6 {
             partition.committed_leader_epoch = offset.leader_epoch.unwrap_or(-1);
         }
-        (offset.topic.clone(), partition)
+        (topic_in(head.version, offset), partition)
     });
-    let topics = by_topic(partitions).map(|(name, partitions)| {
+    let topics = by_topic(partitions).map(|((name, id), partitions)| {
         let mut topic = OffsetCommitRequestTopic::default();
-        (topic.name, topic.partitions) = (name, partitions);
+        (topic.name, topic.topic_id, topic.partitions) = (name.into(), Uuid::from_bytes(id.0), partitions);
         topic
     });
     request.topics = topics.collect();
     head.frame(&request)
 }
 
-/// The first error of any.
+/// A version says the name or the id. By its id, a topic that was made anew does not get the offsets of the one before.
+fn topic_in(version: i16, offset: &PartitionOffset) -> (&str, TopicId) {
+    if version <= OFFSETS_BY_NAME_UP_TO { (&offset.topic, TopicId::ZERO) } else { ("", offset.topic_id) }
+}
+
+/// The first error of any. A topic that is not there is UNKNOWN_TOPIC_OR_PARTITION in every version.
 pub(in crate::client) fn read(answer: &Answer, offsets: &[PartitionOffset]) -> Result<(), ClientError> {
     let told: OffsetCommitResponse = answer.decode()?;
     let (mut count, mut missing) = (0, Ok(()));
     for topic in &told.topics {
+        let named = (&*topic.name, TopicId(topic.topic_id.to_bytes()));
         for partition in &topic.partitions {
-            if !offsets.iter().any(|offset| offset.is(&topic.name, partition.partition_index)) {
+            let is_it = |of: &PartitionOffset| {
+                of.partition == partition.partition_index && topic_in(answer.version, of) == named
+            };
+            if !offsets.iter().any(is_it) {
                 return Err(answer.bad());
             }
             match ClientError::from_answer(partition.error_code, None) {
                 // It says nothing of the others, and is told only where all of those are kept.
-                Some(error) if error.code() == Some(ErrorCode::UnknownTopicOrPartition) => missing = Err(error),
+                Some(error)
+                    if matches!(error.code(), Some(ErrorCode::UnknownTopicOrPartition | ErrorCode::UnknownTopicId)) =>
+                {
+                    missing = Err(ErrorCode::UnknownTopicOrPartition.into());
+                }
                 Some(error) => return Err(error),
                 None => {}
             }
@@ -82,8 +96,7 @@ mod tests {
             row.error_code = error;
             (topic.name, topic.partitions) = (name.into(), vec![row]);
             told.topics.push(topic);
-            let (topic, metadata) = (name.to_owned(), String::new());
-            offsets.push(PartitionOffset { topic, partition: 0, offset: 1, leader_epoch: None, metadata });
+            offsets.push(PartitionOffset::new(name.to_owned(), 0, 1));
         }
         read(&Answer { api: Api::OffsetCommit, version: 9, body: encoded(&told, 9) }, &offsets).err()?.code()
     }

@@ -35,7 +35,7 @@ pub(in crate::client) fn request(
         request.group_id = StrBytes::from(member.group.as_str());
         let topics = asked.map(|(name, partitions)| {
             let mut topic = OffsetFetchRequestTopic::default();
-            (topic.name, topic.partition_indexes) = (name, partitions);
+            (topic.name, topic.partition_indexes) = (name.into(), partitions);
             topic
         });
         request.topics = Some(topics.collect());
@@ -51,7 +51,7 @@ pub(in crate::client) fn request(
     }
     let topics = asked.map(|(name, partitions)| {
         let mut topic = OffsetFetchRequestTopics::default();
-        (topic.name, topic.partition_indexes) = (name, partitions);
+        (topic.name, topic.partition_indexes) = (name.into(), partitions);
         topic
     });
     group.topics = Some(topics.collect());
@@ -68,7 +68,11 @@ pub(in crate::client) fn read(answer: &Answer) -> Result<Vec<PartitionOffset>, C
             if offset >= 0 {
                 let leader_epoch = (epoch >= 0).then_some(epoch);
                 let metadata = metadata.as_deref().unwrap_or_default().to_owned();
-                offsets.push(PartitionOffset { topic: topic.to_string(), partition, offset, leader_epoch, metadata });
+                offsets.push(PartitionOffset {
+                    leader_epoch,
+                    metadata,
+                    ..PartitionOffset::new(topic.to_string(), partition, offset)
+                });
             }
             ClientError::from_answer(error, None).map_or(Ok(()), Err)
         };

@@ -42,7 +42,7 @@ pub(in crate::client) fn request(
     });
     let topics = by_topic(partitions).map(|(name, partitions)| {
         let mut topic = TxnOffsetCommitRequestTopic::default();
-        (topic.name, topic.partitions) = (name, partitions);
+        (topic.name, topic.partitions) = (name.into(), partitions);
         topic
     });
     request.topics = topics.collect();

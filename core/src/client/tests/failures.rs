@@ -174,6 +174,7 @@ fn calls_that_wait_are_bounded() {
     stage.down = vec![address(1)];
     let calls = [(); 3].map(|()| stage.ask(Question::DescribeCluster));
     assert_eq!(stage.answers, [ClientAnswer { call: calls[2], result: Err(ClientError::Full) }]);
+    assert_eq!(stage.answer_to(Question::Flush), Ok(crate::client::Reply::Flush));
 }
 
 #[test]

@@ -38,7 +38,7 @@ fn begun() -> Stage {
 
 fn offsets() -> Question {
     let (topic, metadata) = ("t".to_owned(), String::new());
-    let offset = PartitionOffset { topic, partition: 1, offset: 5, leader_epoch: None, metadata };
+    let offset = PartitionOffset { metadata, ..PartitionOffset::new(topic, 1, 5) };
     let member = GroupMember { group: "g".to_owned(), ..GroupMember::default() };
     Question::SendOffsetsToTransaction { coordinator: BrokerId(1), member, offsets: vec![offset] }
 }

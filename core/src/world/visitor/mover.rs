@@ -188,7 +188,7 @@ impl Visitor {
         // It is no member: nobody else reads for its group.
         let member = GroupMember { group: group_of(self.index), epoch: -1, ..GroupMember::default() };
         let (topic, partition) = (topic_name(0), 0);
-        let offsets = vec![PartitionOffset { topic, partition, offset, leader_epoch: None, metadata: String::new() }];
+        let offsets = vec![PartitionOffset::new(topic, partition, offset)];
         Question::SendOffsetsToTransaction { coordinator, member, offsets }
     }
 

@@ -40,7 +40,7 @@ export interface RunOptions {
   signal?: AbortSignal;
 }
 
-/** Others wait until `revoked` is done: how far it has read can be committed there. */
+/** Others wait until `revoked` is done: how far it has read can be committed there. `disconnect` calls it too. */
 export interface Rebalance {
   assigned?(partitions: TopicPartition[]): Promise<void> | void;
   revoked?(partitions: TopicPartition[]): Promise<void> | void;
@@ -51,6 +51,10 @@ export interface Rebalance {
 /** How long the engine waits before it says that there is nothing. */
 const POLL_MS = 1_000;
 const CLOSE_MS = 30_000;
+/** Default of 'max.poll.interval.ms'. */
+const POLL_INTERVAL_MS = 300_000;
+/** After this part of it the rest of a poll is given back: who takes messages one by one cannot know how many a poll has brought. */
+const POLL_KEPT_PART = 0.1;
 
 type Polled =
   { records: Received[] } | { revoked: TopicPartition[] } | { assigned: TopicPartition[] } | { lost: TopicPartition[] };
@@ -67,6 +71,10 @@ export class Consumer implements AsyncDisposable {
   /** The message that is being read, and the rest of its poll. The engine takes them for read until they are given back. */
   #current: Received | undefined;
   #unread: Received[] = [];
+  /** When they came, by `performance.now`. */
+  #polledAt = 0;
+  /** Kept once `revoked` has been told of a disconnect. */
+  #revoked: Promise<void> | undefined;
   /** The poll that is under way. */
   #polling: Promise<Polled | undefined> | undefined;
   /** The last of the calls that go by where it reads, or change that. Each waits for the one before, and the next message for all. */
@@ -106,6 +114,7 @@ export class Consumer implements AsyncDisposable {
 
   /** These partitions, whoever else reads them, in place of what it was subscribed to. */
   async assign(partitions: TopicPartition[]): Promise<void> {
+    this.#rebalance = {};
     await this.#change({ assign: { partitions: partitions.map(({ topic, partition }) => ({ topic, partition })) } });
   }
 
@@ -136,7 +145,7 @@ export class Consumer implements AsyncDisposable {
     const either = signal ? AbortSignal.any([signal, stopping]) : stopping;
     try {
       for (;;) {
-        const { message, polling } = await this.#inTurn(async () => this.#next(either));
+        const { message, polling } = await this.#inTurn(() => this.#next(either));
         if (message) {
           yield message;
           this.#current = undefined;
@@ -154,7 +163,9 @@ export class Consumer implements AsyncDisposable {
   }
 
   /** Neither, once it is called off. */
-  #next(signal: AbortSignal): { message?: Received; polling?: Promise<Polled | undefined> } {
+  async #next(signal: AbortSignal): Promise<{ message?: Received; polling?: Promise<Polled | undefined> }> {
+    const interval = Number(this.#config['max.poll.interval.ms'] ?? POLL_INTERVAL_MS);
+    if (performance.now() - this.#polledAt > interval * POLL_KEPT_PART) await this.#giveBack(() => true);
     if (signal.aborted) return {};
     this.#current = this.#unread.shift();
     return this.#current ? { message: this.#current } : { polling: (this.#polling = this.#poll(signal)) };
@@ -164,7 +175,7 @@ export class Consumer implements AsyncDisposable {
   async #poll(signal: AbortSignal): Promise<Polled | undefined> {
     try {
       const polled = (await this.#client.ask({ poll: { withinMs: POLL_MS } }, signal)) as Polled;
-      if ('records' in polled) this.#unread = polled.records;
+      if ('records' in polled) [this.#unread, this.#polledAt] = [polled.records, performance.now()];
       return polled;
     } catch (error) {
       if (signal.aborted || (error instanceof OttlaError && error.code === 'closed')) return undefined;
@@ -260,20 +271,31 @@ export class Consumer implements AsyncDisposable {
     });
   }
 
-  /** Ends the run behind the message that is being read. */
+  /** Ends the run behind the message that is being read. So `eachMessage` and `revoked` may call this, and must not wait for it. */
   async stop(): Promise<void> {
     this.#stopping.abort();
     await this.#ran.catch(() => {});
     this.#stopping = new AbortController();
   }
 
-  /** Stops, commits and leaves the group. */
+  /** Stops as `stop` does, commits and leaves the group. It has left even where this rejects with what `revoked` threw. */
   async disconnect(): Promise<void> {
     await this.stop();
     // A loop over its messages may be in the middle of one, and may be who has called this.
     await this.#polling?.catch(() => {});
     await this.#giveAllBack();
-    await this.#client.leave({ close: { withinMs: CLOSE_MS } });
+    try {
+      await (this.#revoked ??= this.#revokeAll());
+    } finally {
+      [this.#revoked, this.#rebalance] = [undefined, {}];
+      await this.#client.leave({ close: { withinMs: CLOSE_MS } });
+    }
+  }
+
+  async #revokeAll(): Promise<void> {
+    // It has none where the cluster has ended.
+    const held = this.#rebalance.revoked ? await this.assignment().catch(() => []) : [];
+    if (held.length > 0) await this.#rebalance.revoked?.(held.map(({ topic, partition }) => ({ topic, partition })));
   }
 
   [Symbol.asyncDispose](): Promise<void> {

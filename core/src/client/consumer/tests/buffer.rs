@@ -43,7 +43,7 @@ fn of_an_aborted_transaction_nothing_is_given_to_who_reads_what_is_committed() {
         let mut buffer = Buffer::new(1, log(), isolation, aborted);
         let mut position = Position::at(0);
         let mut values = Vec::new();
-        while let Some(record) = buffer.next(&mut position).unwrap() {
+        while let Some(record) = buffer.next(&mut position, &mut 0).unwrap() {
             values.push(String::from_utf8(record.value.unwrap().to_vec()).unwrap());
         }
         assert_eq!(values, expected);
@@ -57,7 +57,7 @@ fn no_offset_that_a_broker_says_is_too_large() {
         let batches = vec![batch(Offset::MAX, 1, "last", marker)];
         let (mut buffer, mut position) =
             (Buffer::new(1, batches, IsolationLevel::ReadCommitted, Vec::new()), Position::at(0));
-        while buffer.next(&mut position).unwrap().is_some() {}
+        while buffer.next(&mut position, &mut 0).unwrap().is_some() {}
         assert_eq!(position.offset, Offset::MAX);
     }
 }

@@ -119,3 +119,12 @@ fn a_commit_of_its_own_accord_does_not_go_behind_what_the_application_has_commit
     stage.wait(Duration::from_secs(6));
     assert_eq!(stage.committed[&0].offset, 2);
 }
+
+#[test]
+fn who_has_lost_his_partitions_is_not_told_that_they_are_committed() {
+    let mut stage = Stage::member(&[("max.poll.interval.ms", "1000")], &[0]);
+    stage.wait(INTERVAL);
+    stage.consumer.commit(stage.now.monotonic, CallId(1), None);
+    let failed = ConsumerError::CommitFailed(Box::new(ErrorCode::UnknownMemberId.into()));
+    assert_eq!(stage.consumer.take_answers(), [(CallId(1), Err(failed.into()))]);
+}

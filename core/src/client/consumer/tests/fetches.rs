@@ -3,7 +3,11 @@
 use std::time::Duration;
 
 use super::{super::*, stage::*};
-use crate::{record::Batch, wire::Api};
+use crate::{
+    record::{Batch, BatchBuilder, Compression},
+    time::Timestamp,
+    wire::Api,
+};
 
 pub const OTHER: BrokerId = BrokerId(2);
 /// Longer than anything rests that has failed.
@@ -111,4 +115,14 @@ fn an_answer_that_cannot_be_read_is_told_of() {
     stage.run();
     stage.consumer.on_reply(stage.now.monotonic, Errand::Fetch(BROKER), Err(why.clone()));
     assert_eq!(stage.poll(), Err(why));
+}
+
+#[test]
+fn a_poll_unpacks_only_so_much() {
+    let (mut stage, mut builder) = (Stage::member(&[], &[0]), BatchBuilder::new(Compression::Lz4));
+    builder.append(Timestamp(1), None, Some(&vec![0; 6 << 20]), &[]);
+    let batch = builder.finish(None);
+    (0..5).for_each(|_| stage.append_batch(0, batch.clone()));
+    stage.run();
+    assert_eq!([(); 3].map(|()| stage.values().len()), [3, 2, 0]);
 }

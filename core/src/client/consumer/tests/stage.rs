@@ -186,6 +186,11 @@ impl Stage {
             let (_, error) = self.refusals.remove(index);
             return self.consumer.on_reply(self.now.monotonic, errand, Err(error.into()));
         }
+        if let Question::OffsetCommit { offsets, .. } = &question
+            && offsets.iter().any(|offset| ![TopicId::ZERO, self.topic].contains(&offset.topic_id))
+        {
+            return self.consumer.on_reply(self.now.monotonic, errand, Err(ErrorCode::UnknownTopicOrPartition.into()));
+        }
         if let Some(reply) = self.reply(question) {
             self.consumer.on_reply(self.now.monotonic, errand, Ok(reply));
         }
