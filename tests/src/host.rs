@@ -1,5 +1,6 @@
 //! Broker processes on loopback.
 
+mod backlog;
 mod clock;
 mod cluster;
 mod cluster_dir;

@@ -169,10 +169,16 @@ fn a_data_directory_is_for_the_quorum_that_it_was_made_with() {
     let id = |dir: &Path| id(dir).lines().find(|line| line.starts_with("cluster.id")).unwrap().to_owned();
     start(on(several.path(), "--brokers 3 --voters 2")).stop();
     assert_eq!(id(&several.path().join("broker-3")), id(&one.path().join("aside")));
+    for voter in ["broker-1", "broker-2"] {
+        std::fs::remove_dir_all(several.path().join(voter)).unwrap();
+    }
+    refuse(on(several.path(), "--brokers 3 --voters 2"), "most voters have no log dir (broker-1, broker-2)");
 
     let one = one.path().join("alone");
     start(on(&one, "--brokers 1")).stop();
     refuse(on(&one, "--brokers 3"), "made for one broker");
+    std::os::unix::fs::symlink(several.path(), one.join("moved-0")).unwrap();
+    refuse(on(&one, "--brokers 1"), "moved-0 is a symbolic link");
 }
 
 #[test]
@@ -194,7 +200,7 @@ fn connections_leave_descriptors_for_the_log_dir() {
 fn a_full_disk_is_named_to_whoever_runs_it() {
     let dir = tempfile::tempdir().unwrap();
     let mut shell = Command::new("sh");
-    shell.args(["-c", "trap '' XFSZ; ulimit -f 4096; exec \"$@\"", "sh", HOST, "--port", "0", "--data"]);
+    shell.args(["-c", "ulimit -f 4096; exec \"$@\"", "sh", HOST, "--port", "0", "--data"]);
     let mut program = Program::spawn(shell.arg(dir.path()).stderr(Stdio::piped()));
     let mut client = program.connect();
     create(&mut client);
@@ -395,9 +401,12 @@ fn a_command_that_cannot_be_done_is_one_line_on_stderr() {
     assert!(program.wait().success());
 }
 
-#[test]
-fn a_second_ctrl_c_aborts() {
-    // A stop waits a while for the last answers to go out, which a peer that reads nothing holds up.
+/// 22 MB, of a host `with_unread_answer`.
+const ALL: FetchFrom =
+    FetchFrom { topic: "topic", partition: 0, offset: 0, wait: 0, bytes_min: 1, bytes_max: 50 << 20 };
+
+/// A stop waits a while for the last answers to go out, which a peer that reads nothing holds up.
+fn with_unread_answer() -> (Program, RawClient) {
     let program = Program::start(HOST, &["--port", "0"]);
     let mut client = program.connect();
     create(&mut client);
@@ -405,9 +414,34 @@ fn a_second_ctrl_c_aborts() {
     for _ in 0..24 {
         assert_eq!(frames::produced(client.ask(&frames::produce(2, 1, "topic", 0, &records)).unwrap()).error, 0);
     }
-    let all = FetchFrom { topic: "topic", partition: 0, offset: 0, wait: 0, bytes_min: 1, bytes_max: 50 << 20 };
-    client.send(&frames::fetch(3, all)).unwrap();
+    client.send(&frames::fetch(3, ALL)).unwrap();
     std::thread::sleep(Duration::from_millis(200));
+    (program, client)
+}
+
+#[test]
+fn answers_that_nobody_reads_are_bounded_for_all_connections_together() {
+    let (program, mut modest) = with_unread_answer();
+    let mut greedy: Vec<_> = (0..16).map(|_| program.connect()).collect();
+    for client in &mut greedy {
+        client.send(&frames::fetch(3, ALL).repeat(10)).unwrap();
+    }
+    assert!(greedy.iter_mut().any(|client| (0..10).any(|_| client.receive().is_err())));
+    assert_eq!(frames::fetched(modest.receive().unwrap()).error, 0);
+}
+
+#[test]
+fn a_second_sigterm_changes_nothing() {
+    let (program, _client) = with_unread_answer();
+    program.signal(Signal::TERM);
+    std::thread::sleep(Duration::from_millis(100));
+    program.signal(Signal::TERM);
+    assert_eq!(program.wait().code(), Some(0));
+}
+
+#[test]
+fn a_second_ctrl_c_aborts() {
+    let (program, _client) = with_unread_answer();
     let begun = Instant::now();
     program.signal(Signal::INT);
     std::thread::sleep(Duration::from_millis(100));

@@ -109,6 +109,9 @@ impl Cluster {
             voters: voting.map(|index| BrokerId(i32::from(index) + 1)).collect(),
             is_broker: true,
         });
+        if let (Some(shared), Some(membership)) = (&shared, &membership) {
+            shared.check_voters(&membership.voters, controllers == 0).map_err(CannotStart::Storage)?;
+        }
         let neighbours = Neighbours::default();
         let mut cluster = Self { seats: Vec::new(), brokers, program, neighbours, on_told, dir: shared };
         let mut racks = racks.iter().cycle();

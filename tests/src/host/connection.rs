@@ -72,7 +72,11 @@ impl Connection {
         }
     }
 
-    fn enter_dead(&self) {
+    pub(super) fn unsent_bytes(&self) -> u64 {
+        self.unsent_bytes.get()
+    }
+
+    pub(super) fn enter_dead(&self) {
         self.unsent.borrow_mut().clear();
         self.unsent_bytes.set(0);
         self.enter(State::Dead);

@@ -22,6 +22,7 @@ use tokio::{
 };
 
 use super::{
+    backlog::Backlog,
     connection::Connection,
     line::Line,
     neighbours::{End, Neighbour, Neighbours, OpenDoor},
@@ -47,6 +48,7 @@ struct Connections<Call> {
     /// Written to since the last flush.
     written: RefCell<Vec<(ConnectionId, Rc<dyn Line>)>>,
     withheld: Withheld,
+    backlog: RefCell<Backlog>,
     next: Cell<u64>,
 }
 
@@ -60,7 +62,8 @@ impl<Call: 'static> HostTransport<Call> {
     /// Within a `LocalSet`, whose tasks read and write.
     pub fn new(inbox: InputSender<Call>, neighbours: Neighbours) -> Self {
         let (open, written, next) = (RefCell::default(), RefCell::default(), Cell::new(1));
-        Self(Rc::new(Connections { inbox, neighbours, open, written, withheld: Withheld::default(), next }))
+        let (withheld, backlog) = Default::default();
+        Self(Rc::new(Connections { inbox, neighbours, open, written, withheld, backlog, next }))
     }
 
     /// Takes connections for as long as it is polled.
@@ -104,6 +107,7 @@ impl<Call: 'static> HostTransport<Call> {
         let id = self.next_id();
         let (read_half, write_half) = stream.into_split();
         let connection = Rc::new(Connection::new(id, write_half));
+        self.0.backlog.borrow_mut().add(&connection);
         let (reader, buffer) = (connection.clone(), ReadBuffer::new(self.0.withheld.clone()));
         self.add(id, connection.clone(), first(id), async move |inbox| reader.read(read_half, buffer, inbox).await);
         spawn_local(async move { connection.write_rest().await });
@@ -150,6 +154,7 @@ impl<Call: 'static> HostTransport<Call> {
 impl<Call: 'static> Transport for HostTransport<Call> {
     fn write(&self, id: ConnectionId, frame: Frame) {
         self.with(id, |line| {
+            self.0.backlog.borrow_mut().on_written(frame.len());
             line.write(frame);
             let mut written = self.0.written.borrow_mut();
             if written.last().is_none_or(|(last, _)| *last != id) {

@@ -302,14 +302,15 @@ impl LogRecovery {
 
     /// Bytes that are still to be read, at most.
     pub(super) fn bytes_left(&self) -> u64 {
-        let scanning = if let Stage::Scan(scan) = &self.stage { scan.bytes_left() } else { 0 };
-        let is_unread = |file: &LogFile| match file {
-            LogFile::Log(base) => matches!(self.stage, Stage::Metadata) && *base >= self.point,
-            _ => false,
+        let is_unread = |file: &LogFile| matches!(file, LogFile::Log(base) if *base >= self.point);
+        let of_stage = match &self.stage {
+            Stage::Metadata => self.files.iter().filter(|(file, _)| is_unread(file)).map(|(_, len)| *len).sum(),
+            Stage::Scan(scan) => scan.bytes_left(),
+            _ => 0,
         };
-        let unread: u64 = self.files.iter().filter(|(file, _)| is_unread(file)).map(|(_, len)| *len).sum();
-        let waiting: u64 = self.waiting.iter().filter(|(base, _)| *base >= self.read_from).map(|(_, len)| *len).sum();
-        scanning + unread + waiting
+        // From the back: this is asked at each load, and most segments are not read.
+        let waiting = self.waiting.iter().rev().take_while(|(base, _)| *base >= self.read_from);
+        of_stage + waiting.map(|(_, len)| *len).sum::<u64>()
     }
 
     /// Its files are to be removed.

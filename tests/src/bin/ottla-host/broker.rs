@@ -34,7 +34,7 @@ pub async fn serve(options: Options) -> ExitCode {
         _ = signals.interrupt.recv() => Stop::OfAll,
         () = host.ended() => return ExitCode::FAILURE,
     };
-    match signals.unless_interrupted(on_a_thread(move || host.stop_for(what))).await {
+    match signals.unless_aborted(on_a_thread(move || host.stop_for(what))).await {
         Ok(()) => ExitCode::SUCCESS,
         Err(_) => ExitCode::FAILURE,
     }

@@ -12,7 +12,7 @@ use std::{
 
 use arguments::{Arguments, Only};
 use clap::Parser;
-use nix::sys::signal::{SIGTTIN, SigSet};
+use nix::sys::signal::{SIGTTIN, SIGXFSZ, SigSet};
 use ottla_tests::{
     descriptors,
     host::{Cluster, ClusterOptions, Command, Panicked, Told, broker_config, is_inert},
@@ -34,6 +34,8 @@ const SILENCE: Duration = Duration::from_secs(10);
 fn main() -> ExitCode {
     let Arguments { only, cluster } = Arguments::parse();
     descriptors::raise_limit();
+    // For all threads: a write beyond `ulimit -f` is to fail as on a full disk, and not to end the process.
+    let _ = SigSet::from(SIGXFSZ).thread_block();
     let runtime = match runtime::Builder::new_current_thread().enable_all().build() {
         Ok(runtime) => runtime,
         Err(why) => return refuse(&why.to_string()),
@@ -76,7 +78,7 @@ async fn serve(options: ClusterOptions) -> ExitCode {
         return code;
     }
     cluster.stop_all();
-    signals.unless_interrupted(all_stopped(&mut cluster, &mut heard)).await
+    signals.unless_aborted(all_stopped(&mut cluster, &mut heard)).await
 }
 
 /// Whoever waits for the line may read from a pipe, and close it once it has `ready`.
@@ -214,6 +216,14 @@ impl Signals {
         tokio::select! {
             _ = self.interrupt.recv() => {}
             _ = self.terminate.recv() => {}
+        }
+    }
+
+    /// Of a stop, which only Ctrl-C cuts short: `timeout` sends its SIGTERM twice, to the process and to its group.
+    async fn unless_aborted<T>(&mut self, stop: impl Future<Output = T>) -> T {
+        tokio::select! {
+            result = stop => result,
+            _ = self.interrupt.recv() => std::process::exit(INTERRUPTED),
         }
     }
 

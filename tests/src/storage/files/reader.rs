@@ -9,7 +9,7 @@ use rustix::{
 
 use super::{is_anothers, refused};
 use bytes::Bytes;
-use ottla_core::host::check_name;
+use ottla_core::{host::check_name, log::layout};
 
 #[derive(Debug)]
 pub(super) struct Reader {
@@ -81,12 +81,21 @@ impl Reader {
                 Ok((FileType::RegularFile, len)) if check_name(&name).is_ok() => {
                     entries.push(Entry { file: name.into(), len });
                 }
+                // Passed over, it would be taken for an empty log, whose offsets are given out again.
+                Ok((FileType::Symlink, _)) if is_of_a_log(dir, &name) => {
+                    let detail = format!("{name} is a symbolic link, and none is followed");
+                    return Err(StorageError { detail, ..refused(&name, Errno::LOOP) });
+                }
                 Ok(_) | Err(Errno::NOENT) => {}
                 Err(errno) => return Err(refused(&name, errno)),
             }
         }
         Ok(())
     }
+}
+
+fn is_of_a_log(dir: &str, name: &str) -> bool {
+    if dir.is_empty() { layout::parse_partition_dir(name).is_some() } else { layout::parse(name).is_some() }
 }
 
 fn kind_and_len(dir: BorrowedFd<'_>, component: &str) -> Result<(FileType, u64), Errno> {
