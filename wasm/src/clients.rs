@@ -30,10 +30,6 @@ fn configs(configs: JsValue) -> Result<Vec<(String, String)>, Refusal> {
     Ok(from_js::<Pairs<String>>(configs)?.0)
 }
 
-fn borrowed(configs: &[(String, String)]) -> Vec<(&str, &str)> {
-    configs.iter().map(|(name, value)| (name.as_str(), value.as_str())).collect()
-}
-
 fn options(client_id: String, bootstrap: Vec<Address>) -> ClientOptions {
     ClientOptions { client_id, seed: random::seed(), ..ClientOptions::new(bootstrap) }
 }
@@ -44,8 +40,8 @@ pub struct LiveProducer(Rc<PageClient>);
 
 impl LiveProducer {
     pub fn open(world: &World, bootstrap: Vec<Address>, client_id: String, given: JsValue) -> Result<Self, Refusal> {
-        let (given, options) = (configs(given)?, options(client_id, bootstrap));
-        let producer = ProducerConfig::with(&borrowed(&given), options.request_timeout)?;
+        let (given, mut options) = (configs(given)?, options(client_id, bootstrap));
+        let producer = ProducerConfig::with(&options.take_times(&given)?, options.request_timeout)?;
         Ok(Self(Rc::new(PageClient::run(world, Client::new(ClientOptions { producer, ..options })))))
     }
 }
@@ -100,10 +96,10 @@ pub struct LiveConsumer(Rc<PageClient<ConsumerMachine>>);
 
 impl LiveConsumer {
     pub fn open(world: &World, bootstrap: Vec<Address>, client_id: String, given: JsValue) -> Result<Self, Refusal> {
-        let (given, client) = (configs(given)?, options(client_id, bootstrap));
+        let (given, mut client) = (configs(given)?, options(client_id, bootstrap));
         let mut rng = Rng::new(random::seed());
         let consumer = ConsumerOptions {
-            config: ConsumerConfig::with(&borrowed(&given))?,
+            config: ConsumerConfig::with(&client.take_times(&given)?)?,
             member: TopicId(rng.uuid()).to_string(),
             api_timeout: client.api_timeout,
             metadata_age_max: client.metadata_age_max,

@@ -231,7 +231,11 @@ impl Cluster {
     /// Where clients run, and whom they ask first.
     pub(crate) fn for_clients(&self) -> Result<(&World, Vec<Address>), Refusal> {
         let seats = self.0.seats()?;
-        Ok((&self.0.home.world, seats.iter().map(|seat| client_address(seat.id)).collect()))
+        // A client waits for the first that takes its connection, as one that is paused does.
+        let awake = seats.iter().position(|seat| seat.is_running() && !seat.troubles.get().is_paused);
+        let mut bootstrap: Vec<Address> = seats.iter().map(|seat| client_address(seat.id)).collect();
+        bootstrap.swap(0, awake.unwrap_or(0));
+        Ok((&self.0.home.world, bootstrap))
     }
 
     /// Raw bytes to that broker, as any client sends them; where none is named, each time to the next one that runs, and to a

@@ -3,7 +3,14 @@
 use std::time::Duration;
 
 use super::producer::{Interceptor, partitioner::OwnPartitioner};
-use crate::{config::ProducerConfig, effect::Address, ids::Sequence};
+use crate::{
+    config::{
+        ConfigError, ProducerConfig,
+        value::{Value, int_millis},
+    },
+    effect::Address,
+    ids::Sequence,
+};
 
 #[derive(Clone, Debug)]
 pub struct ClientOptions {
@@ -68,5 +75,32 @@ impl ClientOptions {
             is_before_kip_890: false,
             seed: 0,
         }
+    }
+
+    /// Sets the times that all clients have, and gives the other configs. 0 counts as a millisecond: nothing may go round at one moment.
+    ///
+    /// # Errors
+    /// Of a value that is no time, or more than 24 days.
+    pub fn take_times<'a>(&mut self, configs: &'a [(String, String)]) -> Result<Vec<(&'a str, &'a str)>, ConfigError> {
+        let mut times = [
+            ("default.api.timeout.ms", &mut self.api_timeout),
+            ("metadata.max.age.ms", &mut self.metadata_age_max),
+            ("reconnect.backoff.max.ms", &mut self.reconnect_backoff_max),
+            ("reconnect.backoff.ms", &mut self.reconnect_backoff),
+            ("request.timeout.ms", &mut self.request_timeout),
+            ("retry.backoff.max.ms", &mut self.retry_backoff_max),
+            ("retry.backoff.ms", &mut self.retry_backoff),
+            ("socket.connection.setup.timeout.ms", &mut self.dial_timeout),
+        ];
+        let mut others = Vec::new();
+        for (given, text) in configs {
+            let Some((name, time)) = times.iter_mut().find(|(name, _)| name == given) else {
+                others.push((given.as_str(), text.as_str()));
+                continue;
+            };
+            let read = Duration::parse(text.trim()).and_then(|read| int_millis(&read).map(|()| read));
+            **time = read.map_err(|why| ConfigError::InvalidValue { name, why })?.max(Duration::from_millis(1));
+        }
+        Ok(others)
     }
 }

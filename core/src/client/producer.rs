@@ -12,7 +12,7 @@
 //! - A call may bring many records, and say `acks` and `compression.type` for them; a batch takes records of one kind.
 //! - A call is never held up: what waits longer than `max.block.ms` is refused, and so is what comes while as much waits as
 //!   `buffer.memory` says.
-//! - Metadata that it asks for creates no topic.
+//! - Metadata that it asks for creates no topic, and is asked for only while a record waits: `max.block.ms` must leave time for that.
 
 mod accumulator;
 mod addition;

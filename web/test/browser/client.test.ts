@@ -195,6 +195,57 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
     expect(found).toEqual(['early']);
   });
 
+  test('a topic that is made anew gets no offset of the one before', async () => {
+    const committed = await tab.look(`${OPEN}
+      await producer.send({ topic: 't', messages: ['a', 'b'].map(value => ({ value, partition: 0 })) });
+      const consumer = kafka.consumer({ groupId: 'g' });
+      await consumer.subscribe({ topics: ['t'], fromBeginning: true });
+      for await (const { message } of consumer) if (message.offset === 1n) break;
+      await admin.deleteTopics({ topics: ['t'] });
+      await admin.createTopics({ topics: [{ name: 't', partitions: 4 }] });
+      await cluster.produce({ topic: 't', partition: 0, records: [{ value: 'A' }] });
+      await consumer.disconnect();
+      const committed = await admin.fetchOffsets({ groupId: 'g', partitions: [{ topic: 't', partition: 0 }] });
+      await cluster.stop();
+      return committed.length;`);
+    expect(committed).toBe(0);
+  });
+
+  test('bytes are sent as they were at the call, and a transaction ends with its producer', async () => {
+    const found = await tab.look(`${OPEN}
+      const writer = kafka.producer({ config: { 'transactional.id': 'w', 'transaction.timeout.ms': '900000' } });
+      await writer.initTransactions();
+      await writer.beginTransaction();
+      await writer.send({ topic: 't', messages: [{ value: 'open', partition: 0 }] });
+      await writer.disconnect();
+      const value = new Uint8Array(1);
+      const send = byte => producer.send({ topic: 't', messages: [{ value: value.fill(byte), partition: 0 }] });
+      await Promise.all([65, 66].map(send));
+      const config = { 'isolation.level': 'read_committed', 'auto.offset.reset': 'earliest' };
+      const [consumer, had] = [kafka.consumer({ config }), []];
+      await consumer.assign([{ topic: 't', partition: 0 }]);
+      for await (const { message } of consumer) if (had.push(text(message.value)) === 2) break;
+      await cluster.stop();
+      return had;`);
+    expect(found).toEqual(['A', 'B']);
+  });
+
+  test('the times that all clients have can be set, and an option that we lack is not passed over', async () => {
+    const found = await tab.look(`${OPEN}
+      const within = time => kafka.producer({ config: { 'delivery.timeout.ms': '5000', 'request.timeout.ms': time } });
+      const hasty = within('4000');
+      const found = [
+        await refusal(hasty.send({ topic: 't', messages: [{ value: new Uint8Array(2 << 20) }] })),
+        Number((await hasty.look()).refused),
+        await refusal(within('6000').connect()),
+        await refusal(within('soon').connect()),
+        await refusal(admin.createTopics({ topics: [{ name: 'u' }], validateOnly: true })),
+      ];
+      await cluster.stop();
+      return found;`);
+    expect(found).toEqual(['MESSAGE_TOO_LARGE', 1, 'INVALID_CONFIG', 'INVALID_CONFIG', 'INVALID_REQUEST']);
+  });
+
   test('flush and disconnect wait for what was sent just before them', async () => {
     const found = await tab.look(`${OPEN}
       const slow = kafka.producer({ config: { 'linger.ms': '60000' } });

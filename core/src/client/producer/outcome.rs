@@ -97,6 +97,7 @@ impl Producer {
     /// It never got into a batch, and its transaction is not whole without it.
     pub(super) fn refuse_record(&mut self, turn: &mut Turn<'_>, ticket: Ticket, why: ClientError) {
         self.transactions.on_refused(&why);
+        self.past.refused += 1;
         self.unanswered.on_outcome(turn, ticket, Err(why));
     }
 

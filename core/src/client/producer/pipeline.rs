@@ -70,7 +70,7 @@ pub struct EndedBatch {
 pub(super) struct Past {
     ended: VecDeque<EndedBatch>,
     kept: u64,
-    refused: u64,
+    pub refused: u64,
     pub retried: u64,
 }
 

@@ -11,7 +11,7 @@
 //! - It asks for versions that leave it to brokers to add partitions (`transaction.version` 2). Of others it says Unsupported,
 //!   unless it is told to speak those (`addition.rs`). Then its epoch stays over an end, and it is Unready after a transaction of
 //!   which a request may still be under way: that would count for the next one (KAFKA-17754).
-//! - An abort waits for what was sent before it too.
+//! - An abort waits for what was sent before it too. Each step has `default.api.timeout.ms`, not `max.block.ms`.
 //! - Whoever was fenced may take the id back with InitTransactions; the Java client needs a new producer for it.
 
 use std::collections::VecDeque;

@@ -1,7 +1,7 @@
 /** What an administrator asks of topics and groups. */
 
 import type { Clients } from '../../internal/clients.js';
-import { checkTopic } from '../../internal/given.js';
+import { checkNames, checkTopic } from '../../internal/given.js';
 import type { Group, NewTopic, Topic, TopicPartition } from '../types.js';
 import type { PartitionOffset } from './consumer.js';
 
@@ -11,7 +11,9 @@ export class Admin {
     private readonly clientId: string,
   ) {}
 
-  async createTopics({ topics }: { topics: NewTopic[] }): Promise<void> {
+  async createTopics(options: { topics: NewTopic[] }): Promise<void> {
+    checkNames('options', options, { topics: 1 });
+    const { topics } = options;
     topics.forEach(checkTopic);
     for (const topic of topics) await this.clients.call('createTopic', [topic]);
   }

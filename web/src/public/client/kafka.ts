@@ -5,7 +5,7 @@
  *     const kafka = new Kafka({ clientId: 'web' });
  *
  * Differs from kafkajs: offsets are bigint, times are Date, keys and values come as Uint8Array; configs have Kafka's names;
- * whatever waits takes an AbortSignal, and all of them can be held by `await using`.
+ * whatever waits takes an AbortSignal, and all of them can be held by `await using`. A transaction takes no offsets.
  */
 
 import type { Clients } from '../../internal/clients.js';

@@ -26,6 +26,8 @@ export interface Sent {
 
 export class Producer implements AsyncDisposable {
   readonly #client: LazyClient;
+  /** Since it was connected. Whether one is open is for the engine to say. */
+  #hasBegunTransactions = false;
 
   constructor(clients: Clients, clientId: string, { config }: ProducerOptions) {
     this.#client = new LazyClient(() => clients.open('producer', clientId, config));
@@ -51,7 +53,7 @@ export class Producer implements AsyncDisposable {
     for (const { messages } of topicMessages) checkRecords(messages, { ...RECORD, partition: 1 });
     const messages = topicMessages.flatMap(({ topic, messages }) =>
       messages.map(({ partition, ...record }): NewMessage => {
-        return { topic, record, ...(partition === undefined ? {} : { partition }) };
+        return { topic, record: copyOf(record), ...(partition === undefined ? {} : { partition }) };
       }),
     );
     if (messages.length === 0) return [];
@@ -64,8 +66,9 @@ export class Producer implements AsyncDisposable {
     await this.#transact('init');
   }
 
-  /** What is sent from here on counts as a whole, or not at all. */
+  /** What is sent from here on counts as a whole, or not at all. A send that is refused for its arguments is no part of it. */
   async beginTransaction(): Promise<void> {
+    this.#hasBegunTransactions = true;
     await this.#transact('begin');
   }
 
@@ -91,12 +94,23 @@ export class Producer implements AsyncDisposable {
     await this.#client.settle('flush');
   }
 
-  /** Sends what is left first. */
+  /** Sends what is left first, and aborts a transaction that is open: readers of what is committed wait for its end. */
   async disconnect(): Promise<void> {
-    await this.#client.leave('flush');
+    const aborted = this.#hasBegunTransactions && this.abortTransaction().catch(() => {});
+    this.#hasBegunTransactions = false;
+    await Promise.all([aborted, this.#client.leave('flush')]);
   }
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.disconnect();
   }
+}
+
+/** It reaches the engine after `send` has returned, and its caller may have filled the same bytes anew by then. */
+function copyOf(record: NewRecord): NewRecord {
+  const own = (part: unknown) => (part instanceof Uint8Array && part.length > 0 ? new Uint8Array(part) : part);
+  const { key, value, headers } = record;
+  const ownHeaders =
+    Array.isArray(headers) && headers.map(header => (Array.isArray(header) ? header.map(own) : header));
+  return { ...record, key: own(key), value: own(value), ...(ownHeaders && { headers: ownHeaders }) } as NewRecord;
 }
