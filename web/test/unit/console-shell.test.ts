@@ -176,3 +176,12 @@ test('a pipe says where it is cut short, and Ctrl+C sends no more of it', async 
   expect(sent).toHaveLength(3);
   expect(opened.said.entries.find(({ note }) => note === 'cut')?.text).toBe('10,000');
 });
+
+test.each(['clear', 'ls | wc'])('what waits behind `%s` has its turn', async line => {
+  const { shell: opened } = shell();
+  const reading = opened.enter('kafka-console-consumer --topic x --partition 0');
+  for (const ahead of [line, 'help']) await opened.enter(ahead);
+  opened.interrupt();
+  await reading;
+  await expect.poll(() => opened.history.slice(1)).toEqual([line, 'help']);
+});

@@ -145,8 +145,8 @@ export class Shell extends Changing {
       asking.close();
       this.#running = undefined;
       this.changed();
-      const next = this.#ahead.shift();
-      if (next !== undefined) void this.enter(next);
+      // Not every line starts something at whose end the next would have its turn.
+      while (!this.isRunning && this.#ahead.length > 0) void this.enter(this.#ahead.shift()!);
     }
   }
 
