@@ -1,4 +1,4 @@
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { Shell } from '../../src/internal/console/shell.js';
 import type { Received } from '../../src/public/client/consumer.js';
 import type { Message } from '../../src/public/client/producer.js';
@@ -58,7 +58,7 @@ function shell(records: Received[] = []) {
   Object.defineProperty(cluster, 'client', { value: { Kafka } });
   const opened = new Shell(cluster);
   const said = (kind: string) => opened.said.entries.filter(entry => entry.kind === kind).map(({ text }) => text);
-  return { shell: opened, said, sent };
+  return { shell: opened, said, sent, producer };
 }
 
 describe('records are printed as by Apache Kafka 4.4', () => {
@@ -185,3 +185,30 @@ test.each(['clear', 'ls | wc'])('what waits behind `%s` has its turn', async lin
   await reading;
   await expect.poll(() => opened.history.slice(1)).toEqual([line, 'help']);
 });
+
+test.each(['kafka-console-producer --topic x', 'kcat -P -t x'])(
+  'a stopped `%s` gives up, and says no more',
+  async line => {
+    vi.useFakeTimers();
+    onTestFinished(() => void vi.useRealTimers());
+    const { shell: opened, producer } = shell();
+    let given: AbortSignal | undefined;
+    let refuse!: (error: Error) => void;
+    const waiting = new Promise<undefined>((_, reject) => (refuse = reject));
+    producer.disconnect = () => waiting.catch(() => {});
+    producer.send = ({ signal }: { messages: Message[]; signal?: AbortSignal }) => {
+      given = signal;
+      return waiting;
+    };
+    void opened.enter(`seq 1 | ${line}`);
+    await vi.runAllTimersAsync();
+    opened.interrupt();
+    expect(given?.aborted).toBe(false);
+    await vi.runAllTimersAsync();
+    expect([opened.isRunning, given?.aborted]).toEqual([false, true]);
+    opened.said.clear();
+    refuse(new Error('aborted'));
+    await vi.runAllTimersAsync();
+    expect(opened.said.entries).toEqual([]);
+  },
+);

@@ -46,8 +46,8 @@ export interface Command {
   isLettered?: true;
   /** Words that are no flags, proposed in their place: `describe`. */
   words?: readonly string[];
-  /** Gives the exit code. */
-  run(words: readonly string[], around: Around): Promise<number>;
+  /** Gives the exit code. `over` tells when, a while after Ctrl+C, nobody waits for it any more. */
+  run(words: readonly string[], around: Around, over: AbortSignal): Promise<number>;
 }
 
 /** A log line, as the tools' own configuration (tools-log4j2.yaml) has it. */

@@ -50,19 +50,36 @@ export async function run([name = '', ...words]: readonly string[], around: Arou
       around.note(asked, command.name);
       return 0;
     }
+  const over = new AbortController();
   // Whatever waits for a broker ends with its connection; clients say goodbye first.
   const interrupted = new Promise<number>(end =>
     around.signal.addEventListener(
       'abort',
       () => {
         around.asking.close();
-        setTimeout(() => end(INTERRUPTED), GOODBYE_MS);
+        setTimeout(() => {
+          over.abort();
+          end(INTERRUPTED);
+        }, GOODBYE_MS);
       },
       { once: true },
     ),
   );
-  const ended = command.run(words, around).catch((error: unknown) => failed(error, command, around));
+  const ended = command
+    .run(words, heardUntil(over.signal, around), over.signal)
+    .catch((error: unknown) => failed(error, command, around));
   return Promise.race([ended, interrupted]);
+}
+
+/** What a command says after its end would seem to be of the next one. */
+function heardUntil(over: AbortSignal, around: Around): Around {
+  const heard =
+    <Said extends unknown[]>(say: (...said: Said) => void) =>
+    (...said: Said) => {
+      if (!over.aborted) say(...said);
+    };
+  const { out, err, record, note } = around;
+  return { ...around, out: heard(out), err: heard(err), record: heard(record), note: heard(note) };
 }
 
 function failed(error: unknown, { name }: Command, { err, note, signal }: Around): number {

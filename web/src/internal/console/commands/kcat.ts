@@ -21,7 +21,7 @@ export const kcat: Command = {
   name: 'kcat',
   flags: LETTERS,
   isLettered: true,
-  async run(words, around) {
+  async run(words, around, over) {
     const given = lettered(words);
     if (given.absent) throw new Absent(`-${given.absent}`);
     if (given.has('h') || given.has('V')) {
@@ -33,7 +33,7 @@ export const kcat: Command = {
       if (given.has('Q')) return await queryOffsets(given.all('t'), around);
       if (given.has('G')) return await join(given, around);
       if (given.text('t') === undefined) throw new Misused('Error: -t <topic> missing');
-      return await (given.has('P') ? produce(given, around) : consume(given, around));
+      return await (given.has('P') ? produce(given, around, over) : consume(given, around));
     } catch (error) {
       if (!(error instanceof Thrown)) throw error;
       around.err(`% ERROR: ${error.message}`);
@@ -167,7 +167,7 @@ function tellEnds(reader: Consumer, given: Lettered, { err }: Around, done: Abor
   return setInterval(() => void look(), LOOK_EVERY);
 }
 
-async function produce(given: Lettered, around: Around): Promise<number> {
+async function produce(given: Lettered, around: Around, over: AbortSignal): Promise<number> {
   const { asking, err, note, typed, record } = around;
   const topic = given.text('t')!;
   // Brokers may make it.
@@ -194,10 +194,13 @@ async function produce(given: Lettered, around: Around): Promise<number> {
         ...(partition === undefined || partition === '-1' ? {} : { partition: Number(partition) }),
       };
       if (given.has('T')) record(line);
-      sender.send({ topic, messages: [message] }).catch((error: { message?: string }) => {
-        failed++;
-        err(`% Delivery failed for message: ${error.message}`);
-      });
+      // A signal for each: thousands of listeners to one cost a second.
+      sender
+        .send({ topic, messages: [message], signal: AbortSignal.any([over]) })
+        .catch((error: { message?: string }) => {
+          failed++;
+          err(`% Delivery failed for message: ${error.message}`);
+        });
       if (++number >= most) break;
     }
   } finally {

@@ -48,7 +48,7 @@ const FLAGS = {
 export const producer: Command = {
   name: 'kafka-console-producer',
   flags: FLAGS,
-  async run(words, { asking, clients, out, err, note, typed }) {
+  async run(words, { asking, clients, out, err, note, typed }, over) {
     const options = parse(FLAGS, words);
     need(options, 'topic');
     const topic = options.text('topic')!;
@@ -62,7 +62,8 @@ export const producer: Command = {
     const sending = new Set<Promise<void>>();
     const send = async (message: Message) => {
       try {
-        await sender.send({ topic, messages: [message] });
+        // A signal for each: thousands of listeners to one cost a second.
+        await sender.send({ topic, messages: [message], signal: AbortSignal.any([over]) });
         written++;
       } catch (error) {
         err(refusal(topic, message, error));
