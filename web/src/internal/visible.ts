@@ -10,6 +10,8 @@ export interface TextPart {
 const UNSAFE =
   /[\u0000-\u001f\u007f-\u009f\u00ad\u061c\u180e\u200b-\u200f\u2028-\u202e\u2060-\u206f\ufeff\ufff9-\ufffb]|[\u{e0000}-\u{e007f}]|\p{Cs}/gu;
 const SHORT: Record<string, string> = { '\n': '\\n', '\r': '\\r', '\t': '\\t', '\0': '\\0' };
+/** A browser takes seconds over a line of thousands of elements: after about so many parts, the rest is one. */
+export const PARTS_MAX = 64;
 
 /** Text whose every character shows itself: what would be invisible or reorder the line is written out. */
 export function textParts(text: string, lengthMax = Infinity): TextPart[] {
@@ -18,12 +20,34 @@ export function textParts(text: string, lengthMax = Infinity): TextPart[] {
   let end = 0;
   for (const match of cut.matchAll(UNSAFE)) {
     if (match.index > end) parts.push({ text: cut.slice(end, match.index), isEscape: false });
-    parts.push({ text: escapeOf(match[0]), isEscape: true });
-    end = match.index + match[0].length;
+    end = parts.length <= PARTS_MAX ? match.index + match[0].length : cut.length;
+    const part = escaped(cut.slice(match.index, end));
+    const last = parts.at(-1);
+    if (last?.isEscape) last.text += part.text;
+    else parts.push(part);
+    if (end === cut.length) break;
   }
   if (end < cut.length) parts.push({ text: cut.slice(end), isEscape: false });
   if (cut.length < text.length) parts.push({ text: '…', isEscape: true });
   return parts;
+}
+
+/** What stands between the tabs of a line. The bound on parts is for all cells together. */
+export function cellParts(line: string): TextPart[][] {
+  const texts = line.split('\t');
+  const cells: TextPart[][] = [];
+  let count = 0;
+  for (const text of texts) {
+    if (count >= PARTS_MAX) return [...cells, [escaped(texts.slice(cells.length).join('\t'))]];
+    const parts = textParts(text);
+    cells.push(parts);
+    count += Math.max(1, parts.length);
+  }
+  return cells;
+}
+
+function escaped(text: string): TextPart {
+  return { text: text.replace(UNSAFE, escapeOf), isEscape: true };
 }
 
 function escapeOf(character: string): string {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { contentParts, plainText, textParts } from '../../src/internal/visible.js';
+import { cellParts, contentParts, PARTS_MAX, plainText, textParts } from '../../src/internal/visible.js';
 
 test('what hides or reorders is written out', () => {
   expect(plainText('a\u202eb')).toBe('a\\u{202e}b');
@@ -26,4 +26,24 @@ test('bytes that are no text are shown in hexadecimal, and long ones are cut', (
     { text: 'x'.repeat(10), isEscape: false },
     { text: '…', isEscape: true },
   ]);
+});
+
+test('escapes that follow each other are one part', () => {
+  expect(textParts('a\r\n\0b').map(({ text }) => text)).toEqual(['a', '\\r\\n\\0', 'b']);
+});
+
+test('a text has only so many parts, and all of it is written out still', () => {
+  const words = `${'a\0'.repeat(5_000)}\u202e`;
+  expect(textParts(words).length).toBeLessThanOrEqual(PARTS_MAX + 2);
+  expect(plainText(words)).toBe(`${'a\\0'.repeat(5_000)}\\u{202e}`);
+});
+
+test('so has a line, however many cells it has', () => {
+  const cells = (line: string) => cellParts(line).map(parts => parts.map(({ text }) => text).join(''));
+  expect(cells('\ta\0\tb')).toEqual(['', 'a\\0', 'b']);
+  for (const cell of ['', 'a', 'a\0'.repeat(20)]) {
+    const line = `${cell}\t`.repeat(500);
+    expect(cellParts(line).length + cellParts(line).flat().length).toBeLessThan(3 * PARTS_MAX);
+    expect(cells(line).join('\\t')).toBe(plainText(line));
+  }
 });

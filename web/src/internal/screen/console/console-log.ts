@@ -5,7 +5,8 @@ import type { Changing } from '../../changing.js';
 import { commandOf, COMMANDS } from '../../console/run.js';
 import type { Entry, Shell } from '../../console/shell.js';
 import { text, textIfKnown } from '../../locale.js';
-import { shownText } from '../fragments.js';
+import { cellParts } from '../../visible.js';
+import { shown } from '../fragments.js';
 import { rolling } from '../rolling.js';
 import { SaidPart } from '../said-part.js';
 
@@ -36,9 +37,9 @@ export class ConsoleLog extends SaidPart {
 /** Tabs stay, as tables are made of them; everything else that cannot be seen is written out. */
 function said({ kind, text }: Entry): TemplateResult {
   const mark = MARKS[kind];
-  return html`${mark ? html`<span class="mark" aria-hidden="true">${mark}</span>` : ''}${text
-    .split('\t')
-    .map((cell, at) => html`${at > 0 ? '\t' : ''}${shownText(cell)}`)}`;
+  return html`${mark ? html`<span class="mark" aria-hidden="true">${mark}</span>` : ''}${cellParts(text).map(
+    (cell, at) => html`${at > 0 ? '\t' : ''}${shown(cell)}`,
+  )}`;
 }
 
 function note({ note, text: about }: Entry): TemplateResult {
