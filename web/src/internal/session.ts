@@ -68,6 +68,8 @@ export class Session extends Changing {
   #wanted: { topic: string; record: RecordPlace | undefined } | undefined;
   /** The selected topic is an internal one, for want of another. */
   #isStopgap = false;
+  /** The id of the inspected record's topic: one that is made anew has the same name. */
+  #inspectedIn: Topic['id'] | undefined;
 
   constructor(
     readonly door: ClusterDoor,
@@ -148,6 +150,7 @@ export class Session extends Changing {
 
   inspect(record: ReadRecord | undefined): void {
     this.inspected = record;
+    this.#inspectedIn = this.selectedTopic?.id;
     this.changed();
   }
 
@@ -291,6 +294,7 @@ export class Session extends Changing {
 
   /** The selected topic may be gone, and a cluster with topics always shows one: of the visitor's own, if there is any. */
   #keepSelection(): void {
+    if (this.inspected && this.#inspectedIn !== this.selectedTopic?.id) this.inspect(undefined);
     const isThere = this.selected !== undefined && this.#has(this.selected);
     if (isThere) this.#isAwaited = false;
     if ((isThere && !this.#isStopgap) || this.#isAwaited) return;

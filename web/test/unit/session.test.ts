@@ -1,4 +1,5 @@
 import { afterEach, describe, expect, test, vi } from 'vitest';
+import type { ReadRecord } from '../../src/internal/reader.js';
 import { Session } from '../../src/internal/session.js';
 import { FakeCluster, FakeDoor, FakeError } from '../fake.js';
 
@@ -237,4 +238,18 @@ test('an address does not wait for the topics while no broker serves', async () 
   cluster.topics = () => new Promise(() => {});
   await session.open('b', { partition: 0, offset: 0n });
   expect(session.selected).toBe('b');
+});
+
+test('a record is inspected no more once its topic is made anew, even between two looks', async () => {
+  const { session } = await started();
+  const cluster = session.cluster!;
+  await cluster.createTopic({ name: 'tea' });
+  await session.live.lookAtTopics();
+  session.inspect({ partition: 0 } as ReadRecord);
+  await session.live.lookAtTopics();
+  expect(session.inspected).toBeDefined();
+  const anew = { ...session.selectedTopic!, id: 'another' };
+  cluster.topics = async () => [anew];
+  await session.live.lookAtTopics();
+  expect([session.selected, session.inspected]).toEqual(['tea', undefined]);
 });
