@@ -35,8 +35,10 @@ export const RECORDS_MAX = 100;
 /** How far back the newest are looked for, in each partition, where not every record is wanted. */
 const SEARCHED_MAX = 10_000;
 const FETCH_BYTES = 1 << 20;
-/** A read gives up after so many fetches to a partition, whatever the broker answers. */
-const FETCHES_MAX = 64;
+/** A read begins small: a megabyte may be some 100,000 records, all unpacked for the few that are shown. */
+const FIRST_FETCH_BYTES = 1 << 14;
+/** A read gives up after so many fetches to a partition, whatever the broker answers. Each record may take one. */
+const FETCHES_MAX = 128;
 /** How long a broker is asked to wait for records, all its partitions together: answers come in the order of the questions. */
 const FOLLOW_WAIT_MS = 2_000;
 const FOLLOW_WAIT_MIN_MS = 250;
@@ -83,7 +85,7 @@ export async function follow(
       let offset = ends.get(partition) ?? 0n;
       const maxWaitMs = Math.max(FOLLOW_WAIT_MIN_MS, Math.floor(FOLLOW_WAIT_MS / sharing(reading, partition)));
       while (!reading.signal.aborted) {
-        const records = await fetchFrom(reading, partition, offset, maxWaitMs);
+        const records = await fetchFrom(reading, partition, offset, { maxWaitMs });
         if (reading.signal.aborted || records === undefined) continue;
         offset = records.next;
         if (records.count > 0) onRecords(records.records, records.count);
@@ -118,11 +120,15 @@ export function byTime(a: ReadRecord, b: ReadRecord): number {
 async function readPartition(reading: Reading, partition: number, start: Start) {
   const bounds = reading.topic.partitions.find(known => known.partition === partition);
   if (!bounds) return { records: [], end: 0n, count: 0 };
-  let offset = await startOffset(reading, partition, start, bounds);
+  const first = await startOffset(reading, partition, start, bounds);
+  let offset = first;
   let records: ReadRecord[] = [];
   let count = 0;
-  for (let fetches = 0; fetches < FETCHES_MAX && !reading.signal.aborted; fetches++) {
-    const fetched = await fetchFrom(reading, partition, offset, 0);
+  let fetches = 0;
+  const mayFetch = () => fetches < FETCHES_MAX && !reading.signal.aborted;
+  while (mayFetch()) {
+    const maxBytes = Math.min(FETCH_BYTES, FIRST_FETCH_BYTES * 4 ** fetches++);
+    const fetched = await fetchFrom(reading, partition, offset, { maxBytes });
     if (fetched === undefined) break;
     offset = fetched.next;
     count += fetched.count;
@@ -131,36 +137,68 @@ async function readPartition(reading: Reading, partition: number, start: Start) 
     const isEnough = start.from !== 'newest' && records.length >= RECORDS_MAX;
     if (isEnough || offset >= fetched.highWatermark) break;
   }
+
+  const wantsOlder = () => mayFetch() && records.length < RECORDS_MAX && count < SEARCHED_MAX;
+  // A log is only read forwards, and offsets do not tell where compaction has left records: so by halves, the newer first.
+  const addOlder = async (from: bigint, before: bigint): Promise<void> => {
+    if (from >= before || !wantsOlder()) return;
+    fetches++;
+    const maxBytes = reading.isWanted ? FETCH_BYTES : FIRST_FETCH_BYTES;
+    const fetched = await fetchFrom(reading, partition, from, { maxBytes, before });
+    if (fetched === undefined) return;
+    const middle = (fetched.next + before) / 2n;
+    await addOlder(middle, before);
+    await addOlder(fetched.next, middle);
+    if (!wantsOlder()) return;
+    count += fetched.count;
+    records = fetched.records.concat(records).slice(-RECORDS_MAX);
+  };
+  if (start.from === 'newest') {
+    const near = within(bounds, bounds.highWatermark - BigInt(SEARCHED_MAX));
+    await addOlder(near, first);
+    await addOlder(bounds.logStart, near);
+  }
   return { records, end: offset, count };
 }
 
+type Bounds = { logStart: bigint; highWatermark: bigint };
+
+function within({ logStart, highWatermark }: Bounds, offset: bigint): bigint {
+  return offset < logStart ? logStart : offset > highWatermark ? highWatermark : offset;
+}
+
 async function startOffset(
-  { cluster, topic, isWanted }: Reading,
+  { cluster, topic }: Reading,
   partition: number,
   start: Start,
-  { logStart, highWatermark }: { logStart: bigint; highWatermark: bigint },
+  bounds: Bounds,
 ): Promise<bigint> {
-  const clamp = (offset: bigint) => (offset < logStart ? logStart : offset > highWatermark ? highWatermark : offset);
+  const { logStart, highWatermark } = bounds;
   switch (start.from) {
     case 'newest':
-      return clamp(highWatermark - BigInt(isWanted ? SEARCHED_MAX : RECORDS_MAX));
+      return within(bounds, highWatermark - BigInt(RECORDS_MAX));
     case 'oldest':
       return logStart;
     case 'offset':
-      return clamp(start.offset);
+      return within(bounds, start.offset);
     case 'time':
       return (await cluster.offset(topic.name, partition, start.at))?.offset ?? highWatermark;
   }
 }
 
 /** What one fetch brings, from `offset` on: a fetched batch may begin before it. Undefined: nothing new. */
-async function fetchFrom(reading: Reading, partition: number, offset: bigint, maxWaitMs: number) {
+async function fetchFrom(
+  reading: Reading,
+  partition: number,
+  offset: bigint,
+  { maxBytes = FETCH_BYTES, maxWaitMs = 0, before }: { maxBytes?: number; maxWaitMs?: number; before?: bigint },
+) {
   const { cluster, topic, signal, isWanted = () => true } = reading;
   const { batches, highWatermark } = await cluster.fetch({
     topic: topic.name,
     partition,
     offset,
-    maxBytes: FETCH_BYTES,
+    maxBytes,
     maxWaitMs,
     minBytes: 1,
     signal,
@@ -170,7 +208,7 @@ async function fetchFrom(reading: Reading, partition: number, offset: bigint, ma
   const all = batches.flatMap(batch =>
     batch.records
       .map((record, index) => ({ partition, batch, index, record }))
-      .filter(({ record }) => record.offset >= offset),
+      .filter(({ record }) => record.offset >= offset && (before === undefined || record.offset < before)),
   );
   const records = all.filter(({ record }) => isWanted(record));
   return { records, count: all.length, next: last.lastOffset + 1n, highWatermark };

@@ -8,6 +8,7 @@ import {
   type ReadRecord,
   type Reading,
 } from '../../src/internal/reader.js';
+import type { Batch } from '../../src/public/types.js';
 import { FakeCluster } from '../fake.js';
 
 async function topicOf(partitions: number, perPartition: number): Promise<Reading> {
@@ -108,4 +109,54 @@ test('text is found in keys, values and headers, in capitals or not', () => {
   expect(['ink', '墨', 'paper'].map(text => containing(text)(record))).toEqual([true, true, false]);
   const traced = { ...record, value: null, headers: [['trace', encode('a1')]] as [string, Uint8Array | null][] };
   expect(['TRACE', 'A1', 'ink'].map(text => containing(text)(traced))).toEqual([true, true, false]);
+});
+
+describe('where a fetch brings only so many bytes', () => {
+  const range = (from: number, count: number) => Array.from({ length: count }, (_, at) => from + at);
+
+  /** A batch of `bytes` at each of the offsets. `brought` has how many came with each fetch. */
+  async function logOf(offsets: number[], bytes: number) {
+    const reading = await topicOf(1, 0);
+    const highWatermark = (reading.topic.partitions[0]!.highWatermark = BigInt(offsets.at(-1)! + 1));
+    const all = offsets.map(
+      at => ({ lastOffset: BigInt(at), records: [{ offset: BigInt(at), timestamp: new Date(at) }] }) as Batch,
+    );
+    const brought: number[] = [];
+    reading.cluster.fetch = async ({ offset, maxBytes }) => {
+      const batches = all.filter(({ lastOffset }) => lastOffset >= offset).slice(0, Math.max(1, maxBytes! / bytes));
+      brought.push(batches.length);
+      return { batches, highWatermark, logStart: 0n };
+    };
+    return { reading, brought };
+  }
+
+  test.each([
+    ['compacted', [...range(0, 5), 204, 205], 100],
+    ['long, before a wide gap', [...range(0, 20_000), 1e9], 1_000],
+    ['thin all along', range(0, 300).map(at => at * 777), 5_000],
+    ['of large records', range(0, 170), 540_000],
+  ])('the newest are found in a log that is %s', async (_, offsets, bytes) => {
+    const { records, ends } = await read((await logOf(offsets, bytes)).reading, { from: 'newest' });
+    expect(records.map(({ record }) => Number(record.offset))).toEqual(offsets.slice(-RECORDS_MAX).reverse());
+    expect(ends.get(0)).toBe(BigInt(offsets.at(-1)! + 1));
+  });
+
+  test('a search that gives up has seen the newest, and left out none between them', async () => {
+    const { reading, brought } = await logOf(range(0, 5_000), 540_000);
+    const { records } = await read({ ...reading, isWanted: ({ offset }) => offset % 2n === 0n }, { from: 'newest' });
+    expect(records.length).toBeGreaterThanOrEqual(50);
+    expect(records.map(({ record }) => Number(record.offset))).toEqual(records.map((_, at) => 4_998 - 2 * at));
+    expect(brought.length).toBeLessThanOrEqual(128);
+  });
+
+  test('a search goes back only so far', async () => {
+    const { reading } = await logOf(range(0, 20_000), 6_000);
+    expect((await read({ ...reading, isWanted: () => false }, { from: 'newest' })).seen).toBe(10_000);
+  });
+
+  test.each([100, 10_000])('little more is fetched than is shown, in few steps: records of %i bytes', async bytes => {
+    const { reading, brought } = await logOf(range(0, 20_000), bytes);
+    expect((await read(reading, { from: 'oldest' })).seen).toBeLessThan(2 * RECORDS_MAX);
+    expect(brought.length).toBeLessThan(5);
+  });
 });
