@@ -130,4 +130,24 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
       await tab.screenshot(`record-gone-${language}`);
     }
   });
+
+  test('a choice among the controls reads with what is typed beside it', async () => {
+    const shows = (...orders: number[]) =>
+      tab.until(
+        `orders ${orders}`,
+        `return [...root.querySelectorAll('.record-table .value')].map(cell => cell.textContent.trim()).join() === of`,
+        orders.map(order => `order ${order}`).join(),
+      );
+    await tab.show('messages');
+    await tab.choose('[name=from]', 'offset');
+    await tab.fill('[name=offset]', '6');
+    await tab.choose('.records [name=partition]', '1');
+    await shows(13, 15);
+    await tab.choose('[name=from]', 'time');
+    await tab.choose('.records [name=partition]', '');
+    await tab.until('that the time is asked for', `return root.activeElement?.name === 'time'`);
+    await tab.fill('.records [name=text]', 'order 14');
+    await tab.choose('[name=from]', 'newest');
+    await shows(14);
+  });
 });

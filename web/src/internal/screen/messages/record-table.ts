@@ -339,7 +339,8 @@ export class RecordTable extends Screen {
       case 'offset':
         return { from: 'offset', offset: BigInt(this.#offset) };
       case 'time':
-        return { from: 'time', at: new Date(this.#time) };
+        // Another topic or leader has it read before any time is given.
+        return this.#time ? { from: 'time', at: new Date(this.#time) } : { from: 'oldest' };
       default:
         return { from: this.#from };
     }
@@ -349,20 +350,26 @@ export class RecordTable extends Screen {
 
   #onFrom = (event: Event) => {
     this.#from = (event.target as HTMLSelectElement).value as Start['from'];
-    if (this.#from === 'newest' || this.#from === 'oldest') void this.#read();
-    else this.requestUpdate();
+    this.requestUpdate();
+    if (this.#from === 'newest' || this.#from === 'oldest') this.#submit();
   };
 
   #onPartition = (event: Event) => {
     const { value } = event.target as HTMLSelectElement;
     this.#partition = value === '' ? undefined : Number(value);
-    void this.#read();
+    this.#submit();
   };
 
   #onFollow = (event: Event) => {
     this.#isFollowing = (event.target as HTMLInputElement).checked;
-    void this.#read();
+    this.#submit();
   };
+
+  /** So that what is typed counts, and is checked. A field that is about to go must not stand in the way. */
+  #submit(): void {
+    this.performUpdate();
+    this.querySelector('form')?.requestSubmit();
+  }
 
   #onSubmit = (event: SubmitEvent) => {
     event.preventDefault();
