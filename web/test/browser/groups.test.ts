@@ -70,4 +70,18 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
       await tab.show('groups', 'keyboard');
       await tab.until('that it is gone', `${rows} return rows[0] === of[1]`, [topic, WORDS[language].deleted]);
     });
+
+  test('what a reset would do is forgotten with the topic that it is of', async () => {
+    await tab.look(`
+      await (await ottla.ready).createTopic({ name: 'anew', partitions: 1 });
+      const offsets = [{ topic: 'anew', partition: 0, offset: 0n }];
+      await new ottla.cluster.client.Kafka().admin().setOffsets({ groupId: 'early', offsets });`);
+    await tab.choose('#topic', 'anew');
+    await tab.show('groups', 'keyboard');
+    await tab.click('.reset summary', 'early');
+    await tab.click('.reset[open] button');
+    await tab.has('.reset td', '→ 0');
+    await tab.look(`await ottla.cluster.deleteTopic('anew'); await ottla.cluster.createTopic({ name: 'anew' })`);
+    await tab.until('no preview', `return root.querySelector('.reset[open]') && !root.querySelector('.reset td')`);
+  });
 });

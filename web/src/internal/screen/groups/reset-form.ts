@@ -1,7 +1,7 @@
 /** Moves a group to other records: first what it would do, then the doing. */
 
 import { html, nothing } from 'lit';
-import type { Group } from '../../../public/types.js';
+import type { Group, Topic } from '../../../public/types.js';
 import type { Changing } from '../../changing.js';
 import { failureOf, type Failure } from '../../failure.js';
 import { number } from '../../format.js';
@@ -24,12 +24,19 @@ export class ResetForm extends Screen {
   protected override readonly refuge = GROUP_REFUGE;
   #to: Reset['to'] = 'earliest';
   #plan: Step[] | undefined;
+  /** The topics of the plan: its offsets mean nothing in one that is made anew. */
+  #planned: Topic[] = [];
   #failure: Failure | undefined;
   /** Raised whenever the fields may say something else than what is being planned. */
   #turn = 0;
 
   protected override sources(): Changing[] {
     return [...super.sources(), this.grouping];
+  }
+
+  override willUpdate(): void {
+    const { topics } = this.session.live;
+    if (this.#planned.some(({ id }) => !topics.some(topic => topic.id === id))) this.#plan = undefined;
   }
 
   override render() {
@@ -106,14 +113,18 @@ export class ResetForm extends Screen {
 
   #onSubmit = async (event: SubmitEvent) => {
     event.preventDefault();
-    const { cluster } = this.session;
+    const { cluster, live } = this.session;
     if (!cluster) return;
     this.#forget();
     const turn = this.#turn;
     try {
       const reset = resetOf(this.#to, new FormData(event.target as HTMLFormElement));
-      const plan = await planReset(cluster, await cluster.topics(), this.group.offsets, reset);
-      if (turn === this.#turn) this.#plan = plan;
+      await live.lookAtTopics();
+      const { topics } = live;
+      const plan = await planReset(cluster, topics, this.group.offsets, reset);
+      if (turn !== this.#turn) return;
+      this.#plan = plan;
+      this.#planned = topics.filter(({ name }) => plan.some(({ topic }) => topic === name));
     } catch (error) {
       if (turn === this.#turn) this.#failure = failureOf(error);
     }
