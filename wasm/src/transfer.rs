@@ -63,7 +63,7 @@ impl Import {
         }
         options.check_size(brokers)?;
         let lock = Rc::new(lock(name).await?);
-        let (before, _) = Shelf::current(name).await?;
+        let before = Shelf::replaced(name).await?;
         if !replace {
             for database in &before.in_any_size() {
                 if has_logs(database).await? {

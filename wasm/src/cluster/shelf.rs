@@ -33,6 +33,16 @@ impl Shelf {
         Self::find(cluster, Self::pointed_at(cluster).await?).await
     }
 
+    /// The same one, for an import. W06: it is not opened without need, since another tab may block that.
+    pub async fn replaced(cluster: &str) -> Result<Self, Refusal> {
+        let first = Self::first(cluster);
+        match Self::pointed_at(cluster).await? {
+            Some(current) => Ok(current),
+            None if first.other().size().await?.is_none() => Ok(first),
+            None => Ok(Self::find(cluster, None).await?.0),
+        }
+    }
+
     /// Empties the one that is not pointed at, and gives the other. What cannot be removed is in nobody's way, and goes the next time.
     pub async fn tidy(cluster: &str) -> Result<Option<Self>, Refusal> {
         let Some(current) = Self::pointed_at(cluster).await? else { return Ok(None) };
