@@ -219,8 +219,8 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
       await writer.send({ topic: 't', messages: [{ value: 'open', partition: 0 }] });
       await writer.disconnect();
       const value = new Uint8Array(1);
-      const send = byte => producer.send({ topic: 't', messages: [{ value: value.fill(byte), partition: 0 }] });
-      await Promise.all([65, 66].map(send));
+      const sendByte = byte => producer.send({ topic: 't', messages: [{ value: value.fill(byte), partition: 0 }] });
+      await Promise.all([65, 66].map(sendByte));
       const config = { 'isolation.level': 'read_committed', 'auto.offset.reset': 'earliest' };
       const [consumer, had] = [kafka.consumer({ config }), []];
       await consumer.assign([{ topic: 't', partition: 0 }]);

@@ -2,20 +2,21 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import type { Clients } from '../../src/internal/clients.js';
 import { Consumer, type Received } from '../../src/public/client/consumer.js';
 
-/** A consumer whose engine gives these messages, poll by poll, then nothing, and what it was asked. */
+/** A consumer whose engine gives these messages, poll by poll, then nothing, and what it was asked. Each 100 are a partition. */
 function consumerOf(...polls: bigint[][]) {
   const asked: object[] = [];
-  const received = (offset: bigint) => ({ topic: 't', partition: 0, message: { offset } });
+  const held = { topic: 't', partition: 0, position: 99n, lag: 0n };
+  const received = (offset: bigint) => ({ topic: 't', partition: Number(offset / 100n), message: { offset } });
   const answer = async (what: object) => {
     asked.push(what);
     if ('poll' in what) return { records: polls.shift()?.map(received) ?? [] };
-    return 'assignment' in what ? [{ topic: 't', partition: 0, position: 0n, lag: 0n }] : undefined;
+    return 'assignment' in what ? [held] : undefined;
   };
   const clients = {
     open: async () => ({ ask: answer, end: async () => {} }),
     call: async () => ['ink', 'tea', 'toast'].map(name => ({ name })),
   } as unknown as Clients;
-  return { asked, consumer: new Consumer(clients, 'c', { groupId: 'g' }) };
+  return { asked, held, consumer: new Consumer(clients, 'c', { groupId: 'g' }) };
 }
 
 const seeks = (asked: object[]) => asked.flatMap(what => ('seek' in what ? [what.seek] : []));
@@ -52,6 +53,13 @@ test('what a message was refused with ends the run, and the message comes again'
   expect(seeks(asked)).toEqual([seekTo(5n)]);
 });
 
+test('what is given back does not move it forward in a topic that was made anew', async () => {
+  const { asked, held, consumer } = consumerOf([5n, 6n]);
+  held.position = 0n;
+  for await (const _ of consumer) break;
+  expect(seeks(asked)).toEqual([]);
+});
+
 test('who reads slowly polls long before the group gives up on it', async () => {
   vi.useFakeTimers({ toFake: ['performance'] });
   onTestFinished(() => void vi.useRealTimers());
@@ -59,9 +67,20 @@ test('who reads slowly polls long before the group gives up on it', async () => 
   for await (const { message } of consumer) {
     vi.advanceTimersByTime(20_000);
     if (message.offset < 7n) continue;
-    expect([asked.flatMap(Object.keys), seeks(asked)]).toEqual([['poll', 'seek', 'poll'], [seekTo(7n)]]);
+    expect([asked.flatMap(Object.keys), seeks(asked)]).toEqual([['poll', 'assignment', 'seek', 'poll'], [seekTo(7n)]]);
     break;
   }
+});
+
+test('the partition that was given back unread is the first of the next poll', async () => {
+  vi.useFakeTimers({ toFake: ['performance'] });
+  onTestFinished(() => void vi.useRealTimers());
+  const had: bigint[] = [];
+  for await (const { message } of consumerOf([5n, 105n], [6n, 105n], [6n, 106n]).consumer) {
+    vi.advanceTimersByTime(40_000);
+    if (had.push(message.offset) === 3) break;
+  }
+  expect(had).toEqual([5n, 105n, 6n]);
 });
 
 test('who disconnects hears once what it gives up, in time to commit', async () => {

@@ -17,6 +17,8 @@ struct Commit {
     /// `None`: of its own accord.
     call: Option<CallId>,
     offsets: Vec<PartitionOffset>,
+    /// By the application. Else they are all that it has read.
+    are_named: bool,
     /// It is tried again until then.
     until: Instant,
 }
@@ -73,16 +75,20 @@ impl Consumer {
         self.commits.due_at = now + self.options.config.auto_commit_interval;
         self.commits.forget_own();
         if !offsets.is_empty() {
-            self.queue_commit(now, None, offsets);
+            self.queue_commit(now, None, offsets, false);
         }
     }
 
-    fn queue_commit(&mut self, now: Instant, call: Option<CallId>, mut offsets: Vec<PartitionOffset>) {
+    fn queue_commit(&mut self, now: Instant, call: Option<CallId>, mut offsets: Vec<PartitionOffset>, are_named: bool) {
         for offset in offsets.iter_mut().filter(|offset| offset.topic_id.is_zero()) {
             let held = self.partitions.get(&NamedPartition::new(&offset.topic, offset.partition));
-            offset.topic_id = held.map_or(TopicId::ZERO, |held| held.topic_id);
+            offset.topic_id = match held.map(|held| held.topic_id) {
+                // One without an id would have all of them go by name.
+                Some(TopicId::ZERO) => self.topics.id(&offset.topic),
+                id => id.unwrap_or(TopicId::ZERO),
+            };
         }
-        self.commits.queue.push_back(Commit { call, offsets, until: now + self.options.api_timeout });
+        self.commits.queue.push_back(Commit { call, offsets, are_named, until: now + self.options.api_timeout });
     }
 
     /// Everything, or `offsets`. Answered once it is kept.
@@ -95,13 +101,14 @@ impl Consumer {
             // The application has yet to hear of that, and means partitions that are others' by now.
             return self.answer_commit(Some(call), Err(ErrorCode::UnknownMemberId.into()));
         }
+        let are_named = offsets.is_some();
         let offsets = offsets.unwrap_or_else(|| {
             self.note_worked_off();
             self.worked_off()
         });
         match offsets.is_empty() {
             true => self.answers.push((call, Ok(Answered::Done))),
-            false => self.queue_commit(now, Some(call), offsets),
+            false => self.queue_commit(now, Some(call), offsets, are_named),
         }
     }
 
@@ -146,27 +153,28 @@ impl Consumer {
 
     /// It is tried again where that may help: on another coordinator, or once the member knows its epoch.
     pub(super) fn on_commit_failed(&mut self, now: Instant, why: ClientError) {
-        let is_missing = why.code() == Some(ErrorCode::UnknownTopicOrPartition);
-        if is_missing && let Some(commit) = &mut self.commits.under_way {
-            // Had they been kept, they would have gone with their topic.
-            commit.offsets.retain(|offset| !self.topics.is_replaced(&offset.topic, offset.topic_id));
+        let Some(mut failed) = self.commits.under_way.take() else { return };
+        if why.code() == Some(ErrorCode::UnknownTopicOrPartition) {
+            // The offsets of the topics that are there are kept. Only who has asked may want to wait for one that is yet to come.
+            let count = failed.offsets.len();
+            failed.offsets.retain(|offset| !self.topics.is_gone(&offset.topic, offset.topic_id));
             self.topics.is_stale = true;
-            if commit.offsets.is_empty() {
-                return self.on_commit_kept();
+            if failed.call.is_none() || failed.are_named && failed.offsets.len() < count {
+                return self.answer_commit(failed.call, Err(why));
+            }
+            // Had they been kept, they would have gone with their topic.
+            if failed.offsets.is_empty() {
+                return self.answer_commit(failed.call, Ok(()));
             }
         }
-        let failed = self.commits.under_way.take();
         let is_stale = why.code() == Some(ErrorCode::StaleMemberEpoch);
         // The next heartbeat tells the member where it is.
         if is_stale || matches!(why.code(), Some(ErrorCode::IllegalGeneration | ErrorCode::UnknownMemberId)) {
             self.membership.beat_at = now;
         }
-        // The offsets of the topics that are there are kept. Only who has asked may want to wait for one that is not.
-        let is_own = failed.as_ref().is_some_and(|commit| commit.call.is_none());
-        let is_pointless = is_own && is_missing;
-        match is_stale || !is_pointless && self.is_of_coordinator(&why) {
-            true => failed.into_iter().for_each(|commit| self.commits.queue.push_front(commit)),
-            false => self.answer_commit(failed.and_then(|commit| commit.call), Err(why)),
+        match is_stale || self.is_of_coordinator(&why) {
+            true => self.commits.queue.push_front(failed),
+            false => self.answer_commit(failed.call, Err(why)),
         }
     }
 

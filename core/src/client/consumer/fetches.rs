@@ -29,7 +29,7 @@ impl Consumer {
         let mut buffered: SortedSet<BrokerId> = SortedSet::new();
         for (of, partition) in self.partitions.iter().filter(|(of, partition)| self.subscription.reads(of, partition)) {
             let Some((leader, leader_epoch)) = self.topics.leader(of) else { continue };
-            if self.membership.target.is_by_ids() && self.topics.is_replaced(&of.topic, partition.topic_id) {
+            if self.membership.target.is_by_ids() && self.topics.is_gone(&of.topic, partition.topic_id) {
                 continue;
             }
             let broker = partition.nearer(now).unwrap_or(leader);

@@ -33,8 +33,8 @@ impl Consumer {
         let (lease, is_by_ids) = (self.last_lease.next(), self.membership.target.is_by_ids());
         let partition = self.assigned(of)?;
         partition.lease = lease;
-        if !is_by_ids {
-            // The application may know before the consumer that the topic was made anew.
+        if !is_by_ids && matches!(place, Place::Reset(_)) {
+            // That is looked up by the name, in whichever topic has it now. An offset is of the one that was read.
             partition.topic_id = TopicId::ZERO;
         }
         partition.move_to(place);

@@ -81,9 +81,9 @@ impl Topics {
         self.topics.get(name).map_or(TopicId::ZERO, |topic| topic.id)
     }
 
-    /// Whether the name is another topic's by now, as far as both are known.
-    pub fn is_replaced(&self, name: &str, id: TopicId) -> bool {
-        !id.is_zero() && ![TopicId::ZERO, id].contains(&self.id(name))
+    /// Whether the name is no topic's by now, or another's.
+    pub fn is_gone(&self, name: &str, id: TopicId) -> bool {
+        !id.is_zero() && self.id(name) != id
     }
 
     /// 0: there is no such topic, as far as anybody has said.

@@ -73,6 +73,10 @@ export class Consumer implements AsyncDisposable {
   #unread: Received[] = [];
   /** When they came, by `performance.now`. */
   #polledAt = 0;
+  /** By partition, the `#polledAt` of its last message that was read. */
+  readonly #servedAt = new Map<string, number>();
+  /** What the last poll has told as revoked. The engine has them until the next. */
+  #givenUp: TopicPartition[] = [];
   /** Kept once `revoked` has been told of a disconnect. */
   #revoked: Promise<void> | undefined;
   /** The poll that is under way. */
@@ -168,6 +172,7 @@ export class Consumer implements AsyncDisposable {
     if (performance.now() - this.#polledAt > interval * POLL_KEPT_PART) await this.#giveBack(() => true);
     if (signal.aborted) return {};
     this.#current = this.#unread.shift();
+    if (this.#current) this.#servedAt.set(nameOf(this.#current), this.#polledAt);
     return this.#current ? { message: this.#current } : { polling: (this.#polling = this.#poll(signal)) };
   }
 
@@ -175,7 +180,8 @@ export class Consumer implements AsyncDisposable {
   async #poll(signal: AbortSignal): Promise<Polled | undefined> {
     try {
       const polled = (await this.#client.ask({ poll: { withinMs: POLL_MS } }, signal)) as Polled;
-      if ('records' in polled) [this.#unread, this.#polledAt] = [polled.records, performance.now()];
+      if ('records' in polled) [this.#unread, this.#polledAt] = [this.#fairly(polled.records), performance.now()];
+      this.#givenUp = 'revoked' in polled ? polled.revoked : [];
       return polled;
     } catch (error) {
       if (signal.aborted || (error instanceof OttlaError && error.code === 'closed')) return undefined;
@@ -183,6 +189,12 @@ export class Consumer implements AsyncDisposable {
     } finally {
       this.#polling = undefined;
     }
+  }
+
+  /** The partition that has waited longest comes first, or the same one could be given back each time. */
+  #fairly(records: Received[]): Received[] {
+    const servedAt = (of: TopicPartition) => this.#servedAt.get(nameOf(of)) ?? -1;
+    return records.sort((one, other) => (isSame(one, other) ? 0 : servedAt(one) - servedAt(other)));
   }
 
   #inTurn<T>(call: () => Promise<T>): Promise<T> {
@@ -209,10 +221,13 @@ export class Consumer implements AsyncDisposable {
 
   /** They are read next. */
   async #giveBack(isOne: (of: TopicPartition) => boolean): Promise<void> {
-    // What is somebody else's by now is read there.
+    const held = this.#unread.some(isOne) ? await this.#assignment().catch(() => []) : [];
     for (let first; (first = this.#unread.find(isOne));) {
       this.#forgetUnread(first);
-      await this.#client.ask(seeking({ ...first, offset: first.message.offset })).catch(() => {});
+      const place = { ...first, offset: first.message.offset };
+      // What is somebody else's by now is read there.
+      if (held.some(of => isSame(of, place) && of.position === place.offset))
+        await this.#client.ask(seeking(place)).catch(() => {});
     }
   }
 
@@ -266,8 +281,9 @@ export class Consumer implements AsyncDisposable {
   async #assignment(): Promise<Assigned[]> {
     return ((await this.#client.ask({ assignment: {} })) as Assigned[]).map(of => {
       const position = this.#unread.find(unread => isSame(unread, of))?.message.offset;
-      if (position === undefined) return of;
-      return { ...of, position, lag: of.lag === null || of.position === null ? null : of.lag + of.position - position };
+      // Where the engine has gone back, the log was cut or its topic made anew: what is unread is no place in it.
+      if (position === undefined || of.position === null || of.position < position) return of;
+      return { ...of, position, lag: of.lag === null ? null : of.lag + of.position - position };
     });
   }
 
@@ -294,7 +310,8 @@ export class Consumer implements AsyncDisposable {
 
   async #revokeAll(): Promise<void> {
     // It has none where the cluster has ended.
-    const held = this.#rebalance.revoked ? await this.assignment().catch(() => []) : [];
+    const all = this.#rebalance.revoked ? await this.assignment().catch(() => []) : [];
+    const held = all.filter(of => !this.#givenUp.some(told => isSame(told, of)));
     if (held.length > 0) await this.#rebalance.revoked?.(held.map(({ topic, partition }) => ({ topic, partition })));
   }
 
@@ -305,6 +322,10 @@ export class Consumer implements AsyncDisposable {
   #open(): Promise<EngineClient> {
     return this.#clients.open('consumer', this.#clientId, this.#config);
   }
+}
+
+function nameOf({ topic, partition }: TopicPartition): string {
+  return `${topic}-${partition}`;
 }
 
 function isSame(one: TopicPartition, other: TopicPartition): boolean {

@@ -94,7 +94,10 @@ export class Producer implements AsyncDisposable {
     await this.#client.settle('flush');
   }
 
-  /** Sends what is left first, and aborts a transaction that is open: readers of what is committed wait for its end. */
+  /**
+   * Sends what is left first, and aborts a transaction that is open, since readers of what is committed wait for its end. Without
+   * a coordinator that is tried for 'default.api.timeout.ms'.
+   */
   async disconnect(): Promise<void> {
     const aborted = this.#hasBegunTransactions && this.abortTransaction().catch(() => {});
     this.#hasBegunTransactions = false;

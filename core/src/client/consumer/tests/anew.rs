@@ -36,10 +36,12 @@ fn it_is_read_from_its_beginning_and_once() {
 }
 
 #[test]
-fn or_from_where_the_application_says() {
-    let mut stage = replaced(of_two_brokers());
-    stage.consumer.seek(&of(0), SeekTo::Offset(1)).unwrap();
-    assert_eq!(read_on(&mut stage), ["B", "C"]);
+fn an_end_that_is_sought_is_of_the_new_topic_and_an_offset_of_the_old() {
+    for (to, read) in [(SeekTo::End, &[][..]), (SeekTo::Offset(1), &["A", "B", "C"])] {
+        let mut stage = replaced(of_two_brokers());
+        stage.consumer.seek(&of(0), to).unwrap();
+        assert_eq!(read_on(&mut stage), read);
+    }
 }
 
 #[test]
@@ -49,6 +51,10 @@ fn it_does_not_get_the_offsets_of_the_one_before() {
     stage.run();
     stage.wait(REST);
     assert_eq!(stage.consumer.take_answers(), [(CallId(1), Ok(Answered::Done))]);
+    stage.consumer.commit(stage.now.monotonic, CallId(2), Some(vec![PartitionOffset::of(&of(0), Position::at(1))]));
+    stage.wait(REST);
+    let failed = ConsumerError::CommitFailed(Box::new(ErrorCode::UnknownTopicOrPartition.into()));
+    assert_eq!(stage.consumer.take_answers(), [(CallId(2), Err(failed.into()))]);
     stage.consumer.close(stage.now.monotonic);
     stage.wait(REST);
     assert_eq!((stage.committed.len(), stage.consumer.is_gone()), (0, true));
