@@ -10,6 +10,8 @@ use regex_lite::{Regex, RegexBuilder};
 /// Of an expression as it is kept, and how deep its brackets may lie in each other.
 const BYTES_MAX: usize = 1 << 14;
 const DEPTH_MAX: u32 = 50;
+/// P3: the library keeps room for each group in each state from one match to the next, which may be megabytes.
+const GROUPS_KEPT_MAX: usize = 8;
 
 #[derive(Clone)]
 pub struct Pattern(Arc<(String, Regex)>);
@@ -34,7 +36,9 @@ impl Pattern {
 
     /// Whether it stands for the whole name.
     pub fn matches(&self, name: &str) -> bool {
-        self.0.1.is_match(name)
+        let regex = &self.0.1;
+        // A clone has room of its own, which goes with it.
+        if regex.captures_len() > GROUPS_KEPT_MAX { regex.clone().is_match(name) } else { regex.is_match(name) }
     }
 }
 

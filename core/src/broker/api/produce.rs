@@ -28,7 +28,7 @@
 //! - Once `compression.type` has made a request's batches 32 MiB larger, its other compressed ones are REQUEST_TIMED_OUT and not kept.
 //!   With acks=0 nobody sends them again.
 //! - INVALID_RECORD for records that do not decompress, where Kafka mostly says UNKNOWN_SERVER_ERROR. Also for damage that Kafka
-//!   overlooks, such as a wrong sum of an LZ4 frame or bytes behind gzip. Some damage inside a block of zstd only Kafka finds.
+//!   overlooks, such as a wrong sum of an LZ4 frame or bytes behind gzip. Some damage inside a block of zstd or LZ4 only Kafka finds.
 //! - OUT_OF_ORDER_SEQUENCE_NUMBER where a log's very first batch does not begin at sequence 0. Kafka 4.4 takes it, and then never
 //!   the batch that it has overtaken (KAFKA-15591, mended for 4.5).
 //! - A transactional batch of an epoch that is yet to come leaves no trace. After one, Kafka may want the producer's next at sequence 0.

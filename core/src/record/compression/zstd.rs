@@ -71,7 +71,7 @@ fn append_frame(
         FrameDecoderError::WindowSizeTooBig { .. } => BatchError::TooLarge,
         _ => BatchError::Compressed,
     })?;
-    // A block gives 128 KiB at most.
+    // A block gives 128 KiB at most, and a damaged one a megabyte more.
     while !decoder.is_finished() {
         blocks.count_one()?;
         decoder.decode_blocks(&mut *rest, BlockDecodingStrategy::UptoBlocks(1)).map_err(|_| BatchError::Compressed)?;
