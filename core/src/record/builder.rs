@@ -120,7 +120,7 @@ impl BatchBuilder {
         }
         let (base_timestamp, max_timestamp, record_count) =
             (builder.base_timestamp, builder.max_timestamp, builder.record_count);
-        let body = builder.take_body();
+        let body = builder.take_body(usize::MAX);
         let header = BatchHeader {
             length: length_of(&body),
             attributes: of.attributes_for(compression, horizon.is_some()),
@@ -134,23 +134,24 @@ impl BatchBuilder {
         Ok(batch)
     }
 
-    fn take_body(&mut self) -> Vec<u8> {
+    fn take_body(&mut self, enough: usize) -> Vec<u8> {
         match self.compression {
             Compression::None => std::mem::take(&mut self.records),
-            codec => codec.compress(&self.records),
+            codec => codec.compress_until(&self.records, enough),
         }
     }
 
     /// The batch at offset 0, leader epoch -1, CRC set.
     pub fn finish(mut self, producer: Option<ProducerStamp>) -> Batch {
-        let body = self.take_body();
+        let body = self.take_body(usize::MAX);
         self.around(body, producer)
     }
 
     /// The same, unless it would be more than `bytes_max`.
-    pub fn finish_within(self, producer: Option<ProducerStamp>, bytes_max: usize) -> Option<Batch> {
-        let body = self.compression.compress_within(&self.records, bytes_max.checked_sub(HEADER_BYTES)?)?;
-        Some(self.around(body, producer))
+    pub fn finish_within(mut self, producer: Option<ProducerStamp>, bytes_max: usize) -> Option<Batch> {
+        let room = bytes_max.checked_sub(HEADER_BYTES)?;
+        let body = self.take_body(room);
+        (body.len() <= room).then(|| self.around(body, producer))
     }
 
     fn around(self, body: Vec<u8>, producer: Option<ProducerStamp>) -> Batch {

@@ -30,13 +30,8 @@ impl Compression {
         self.compress_until(bytes, usize::MAX)
     }
 
-    /// `None`: it would be more. The slow codecs break off there, which for 64 MiB saves seconds.
-    pub(super) fn compress_within(self, bytes: &[u8], bytes_max: usize) -> Option<Vec<u8>> {
-        Some(self.compress_until(bytes, bytes_max)).filter(|packed| packed.len() <= bytes_max)
-    }
-
-    /// What is more than `enough` may be torn.
-    fn compress_until(self, bytes: &[u8], enough: usize) -> Vec<u8> {
+    /// What is more than `enough` may be torn: the slow codecs break off there, which for 64 MiB saves seconds.
+    pub(super) fn compress_until(self, bytes: &[u8], enough: usize) -> Vec<u8> {
         match self {
             Self::None => bytes.to_vec(),
             Self::Gzip => gzip::compress(bytes, enough),
@@ -102,8 +97,19 @@ mod tests {
             let whole = codec.compress(&plain);
             assert!(codec.decompress(&whole, plain.len()).as_ref() == Ok(&plain));
             assert!(codec.compress_until(&plain, 1_000).len() < whole.len() / 10);
-            assert!(codec.compress_within(&plain, whole.len() - 1).is_none());
-            assert!(codec.compress_within(&plain, whole.len()) == Some(whole));
+            assert!(codec.compress_until(&plain, whole.len() - 1).len() >= whole.len());
+            assert!(codec.compress_until(&plain, whole.len()) == whole);
+        }
+    }
+
+    #[test]
+    fn a_batch_is_made_within_its_size_and_no_less() {
+        for codec in Compression::ALL {
+            let mut builder = crate::record::BatchBuilder::new(codec);
+            builder.append(crate::time::Timestamp(1), None, Some(b"value"), &[]);
+            let whole = builder.clone().finish(None);
+            assert_eq!(builder.clone().finish_within(None, whole.size() - 1), None);
+            assert_eq!(builder.finish_within(None, whole.size()), Some(whole));
         }
     }
 

@@ -23,6 +23,7 @@ const LAST_FLAG: u8 = 1;
 
 /// Each block is made by itself. Given more, ruzstd 0.9.1 may write one by the Huffman table of an attempt that it has thrown away,
 /// which nobody can read; and it finds no repeats across blocks anyway. They are one frame, since some clients read no second.
+/// That holds while the library uses no repeated offsets, which a reader carries from block to block.
 pub(super) fn compress(bytes: &[u8], enough: usize) -> Vec<u8> {
     let alone = |block: &[u8]| compress_to_vec(block, CompressionLevel::Fastest);
     if bytes.len() <= BLOCK_BYTES {
