@@ -63,8 +63,7 @@ pub fn records_are_moved_once(broker: SocketAddr, from: &str, to: &str) {
         };
         let member = GroupMember { group: to.to_owned(), epoch: -1, ..GroupMember::default() };
         let offset = if is_committed { RECORDS } else { 1 } as i64;
-        let (topic, metadata) = (from.to_owned(), String::new());
-        let offsets = vec![PartitionOffset { metadata, ..PartitionOffset::new(topic, 0, offset) }];
+        let offsets = vec![PartitionOffset::new(from.to_owned(), 0, offset)];
         let sent = mover.ask(Question::SendOffsetsToTransaction { coordinator, member, offsets });
         assert_eq!(sent, Ok(Reply::Transaction));
         assert_eq!(mover.ask(Question::EndTransaction { is_committed }), Ok(Reply::Transaction));

@@ -60,7 +60,7 @@ impl ClusterDir {
     }
 
     /// # Errors
-    /// Where most `voters` have lost their log dirs and others have not: those would elect one of them, as other voters would.
+    /// Where most `voters` have lost their log dirs and others have not: the empty ones could elect one of their own, and begin anew.
     pub fn check_voters(&self, voters: &[BrokerId], are_brokers: bool) -> Result<(), CannotOpen> {
         let names = voters.iter().map(|id| log_dir_name(id.0, are_brokers));
         let lost: Vec<String> = names.filter(|name| !self.path.join(name).join(META_PROPERTIES).exists()).collect();

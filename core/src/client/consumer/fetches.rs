@@ -112,7 +112,7 @@ impl Consumer {
         if !is_awaited {
             return true;
         }
-        // Only a leader's word counts for that: a broker that lags names the earlier topic in its metadata.
+        // The topic counts as made anew once the other id is served: a broker that lags names the earlier one in its metadata.
         let is_served = told.error.as_ref().is_none_or(|why| why.code() == Some(ErrorCode::OffsetOutOfRange));
         if is_served && !asked.topic_id.is_zero() {
             let before = std::mem::replace(&mut partition.topic_id, asked.topic_id);
