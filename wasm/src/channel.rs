@@ -20,7 +20,7 @@ use ottla_core::{
     effect::{Address, Frame, Input, Listener},
     host::{InputSender, Transport},
     ids::{ConnectionId, DialId},
-    sorted::SortedMap,
+    sorted::{SortedMap, SortedSet},
 };
 use wasm_bindgen_futures::spawn_local;
 
@@ -44,6 +44,8 @@ struct Connections<Call> {
     inbox: InputSender<Call>,
     open: RefCell<SortedMap<ConnectionId, Rc<Connection>>>,
     next: Cell<u64>,
+    /// Hosts that this machine takes for down.
+    avoided: RefCell<SortedSet<String>>,
 }
 
 #[derive(Debug)]
@@ -64,8 +66,8 @@ impl<Call> Clone for ChannelTransport<Call> {
 
 impl<Call: 'static> ChannelTransport<Call> {
     pub fn new(router: Router, inbox: InputSender<Call>) -> Self {
-        let open = RefCell::default();
-        Self(Rc::new(Connections { router, inbox, open, next: Cell::new(1) }))
+        let (open, avoided) = Default::default();
+        Self(Rc::new(Connections { router, inbox, open, next: Cell::new(1), avoided }))
     }
 
     /// Takes connections by one of the machine's doors for as long as it is polled.
@@ -83,6 +85,16 @@ impl<Call: 'static> ChannelTransport<Call> {
     /// Ends every connection: the machine is no more.
     pub fn close_all(&self) {
         self.0.open.take().into_values().for_each(|connection| connection.wire.close());
+    }
+
+    /// To this machine it is as if `host` were down, or no longer: connections with it end, and dials fail.
+    pub fn set_avoided(&self, host: String, is_avoided: bool) {
+        if is_avoided {
+            self.0.open.borrow().values().filter(|open| open.wire.peer() == host).for_each(|open| open.wire.give_up());
+            self.0.avoided.borrow_mut().insert(host);
+        } else {
+            self.0.avoided.borrow_mut().remove(&host);
+        }
     }
 
     fn open(&self, wire: Wire, is_accepted: bool, first: impl FnOnce(ConnectionId) -> Input<Call>) {
@@ -175,7 +187,9 @@ impl<Call: 'static> Transport for ChannelTransport<Call> {
     fn dial(&self, dial: DialId, address: Address) {
         let transport = self.clone();
         spawn_local(async move {
-            match transport.0.router.dial(&address).await {
+            let is_avoided = || transport.0.avoided.borrow().contains(&address.host);
+            let wire = if is_avoided() { None } else { transport.0.router.dial(&address).await };
+            match wire.filter(|_| !is_avoided()) {
                 Some(wire) => transport.open(wire, false, |connection| Input::Dialled { dial, connection }),
                 None => {
                     let why = format!("nobody listens at {}:{}", address.host, address.port);

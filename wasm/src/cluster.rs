@@ -232,7 +232,7 @@ impl Cluster {
     pub(crate) fn for_clients(&self) -> Result<(&World, Vec<Address>), Refusal> {
         let seats = self.0.seats()?;
         // A client waits for the first that takes its connection, as one that is paused does.
-        let awake = seats.iter().position(|seat| seat.is_running() && !seat.troubles.get().is_paused);
+        let awake = seats.iter().position(|seat| seat.is_awake());
         let mut bootstrap: Vec<Address> = seats.iter().map(|seat| client_address(seat.id)).collect();
         bootstrap.swap(0, awake.unwrap_or(0));
         Ok((&self.0.home.world, bootstrap))

@@ -10,7 +10,7 @@ use ottla_js::{
 use serde::{Deserialize, Serialize};
 use wasm_bindgen::{JsCast, JsValue};
 
-use super::{Cluster, Told, home::host};
+use super::{Cluster, Told, home::host, seat::Seat};
 use crate::{
     broker::{Question, Troubles},
     channel::{Fault, LinkFault},
@@ -75,12 +75,18 @@ impl Cluster {
         if seat.memory.is_some() && (troubles.disk_delay_ms > 0 || troubles.is_disk_full) {
             return Err(Refusal::invalid("memory is neither slow nor full"));
         }
-        seat.troubles.set(troubles);
+        self.set_troubles(&seat, troubles)?;
         if seat.is_running() {
             // Refused only by one that ends meanwhile. The next one has them from its seat.
             let _ = seat.ask(Question::Suffer(troubles)).await;
         }
         Ok(JsValue::UNDEFINED)
+    }
+
+    pub(super) fn set_troubles(&self, seat: &Seat, troubles: Troubles) -> Result<(), Refusal> {
+        self.0.client()?.set_paused(host(seat.id), troubles.is_paused);
+        seat.troubles.set(troubles);
+        Ok(())
     }
 
     /// Puts it into a `BrokerStanding`.

@@ -120,7 +120,7 @@ impl Cluster {
         self.check_wanted(seat).inspect_err(|_| seat.end())?;
         // A new process is held by nobody; the disk and the clock are the ones that it had.
         let troubles = Troubles { is_paused: false, ..seat.troubles.get() };
-        seat.troubles.set(troubles);
+        self.set_troubles(seat, troubles)?;
         if troubles != Troubles::default() {
             seat.ask(Question::Suffer(troubles)).await?;
         }

@@ -129,8 +129,7 @@ export class Cluster implements AsyncDisposable {
 
   /**
    * What Metadata answers, and for each partition what its log says of itself. Without a controller it is what the last one decided;
-   * while no broker serves, it waits for one, and after 30 seconds fails with REQUEST_TIMED_OUT. So it may where it has asked one
-   * that is paused, as any client of Kafka does.
+   * while no broker serves, it waits for one, and after 30 seconds fails with REQUEST_TIMED_OUT. One that is paused does not serve.
    */
   async topics(): Promise<Topic[]> {
     return (await this.#engine.call('topics', [])) as Topic[];

@@ -50,6 +50,27 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
     ]);
   });
 
+  test("a paused broker holds up none of the cluster's own calls once it is replaced, and is asked again afterwards", async () => {
+    const offsets = await tab.look(`${PRELUDE}
+      await first.stop();
+      const cluster = await Cluster.start({ name: 'paused', brokers: 3, workers: 'each' });
+      await cluster.createTopic({ name: 't', partitions: 1 });
+      const partition = async () => (await cluster.topics())[0].partitions[0];
+      const until = async is => { while (!is(await partition())) await new Promise(later => setTimeout(later, 200)); };
+      const write = async () => (await cluster.produce({ topic: 't', partition: 0, records: [{ value: 'a' }] })).baseOffset;
+      const offsets = [await write()];
+      for (const paused of [1, 2, 3]) {
+        await cluster.trouble(paused, { isPaused: true });
+        await until(({ inSync }) => !inSync.includes(paused));
+        offsets.push(await write());
+        await cluster.trouble(paused, { isPaused: false });
+        await until(({ inSync }) => inSync.length === 3);
+      }
+      cluster.kill();
+      return offsets.map(Number);`);
+    expect(offsets).toEqual([0, 1, 2, 3]);
+  });
+
   test('a broker that ends while it is told of a trouble is not taken for its cluster', async () => {
     const found = await tab.look(`${PRELUDE}
       const cluster = await Cluster.start({ name: 'troubled', brokers: 3, workers: 'each' });
