@@ -21,7 +21,7 @@ pub struct ClientOptions {
     /// `request.timeout.ms`: how long one request waits for its answer before its connection is given up.
     pub request_timeout: Duration,
     /// `default.api.timeout.ms`: how long a call takes at most, however often it is asked. A Fetch adds its `wait`; records
-    /// have the producer's own times.
+    /// and transactions have the producer's own times.
     pub api_timeout: Duration,
     /// `retry.backoff.ms` and `retry.backoff.max.ms`: rest before a request is sent again, doubled each time.
     pub retry_backoff: Duration,

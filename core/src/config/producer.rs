@@ -47,7 +47,7 @@ configs! { ProducerConfig;
     is_idempotent: bool = "enable.idempotence", false, "true";
     /// How long a batch that is not full waits for more records.
     linger: Duration = "linger.ms", false, "5";
-    /// How long a record may wait for its topic to be known and for room in the buffer.
+    /// How long a record may wait for its topic to be known and for room in the buffer, and a step of a transaction for its end.
     block_max: Duration = "max.block.ms", false, "60000";
     /// Requests to one broker that are not answered.
     in_flight_max: u32 = "max.in.flight.requests.per.connection", false, "5", positive;
@@ -100,6 +100,8 @@ impl ProducerConfig {
             return wrong("max.in.flight.requests.per.connection", "an idempotent producer needs 5 or fewer");
         }
         config.is_idempotent &= config.retries > 0;
+        // What need not wait is tried before its time is over.
+        config.block_max = config.block_max.max(Duration::from_millis(1));
         let least = config.linger.saturating_add(request_timeout);
         if config.delivery_timeout < least {
             if is_set("delivery.timeout.ms") {

@@ -192,7 +192,7 @@ impl Producer {
         match self.transactions.begin(&step) {
             Some(result) => turn.answer(call, result.map(|()| Reply::Transaction)),
             None => {
-                let deadline = turn.now.monotonic + turn.options.api_timeout;
+                let deadline = turn.now.monotonic + turn.options.producer.block_max;
                 self.transactions.steps.push_back(Asked { call, step, deadline });
             }
         }

@@ -163,6 +163,12 @@ fn delivery_and_waiting_have_their_own_timeouts() {
 }
 
 #[test]
+fn what_may_not_wait_and_need_not_is_sent() {
+    let mut stage = Stage::with_configs(Script::default(), &[("max.block.ms", "0")]);
+    assert_eq!(produce(&mut stage, "one"), kept(0));
+}
+
+#[test]
 fn what_has_no_place_keeps_nobody_else_waiting() {
     let mut stage = Stage::new(Script::default());
     let missing = ProducerRecord { topic: "missing".to_owned(), ..record(0, "v") };

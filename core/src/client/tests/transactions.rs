@@ -53,6 +53,15 @@ fn invalid(result: Result<Reply, ClientError>) {
 }
 
 #[test]
+fn a_step_is_given_up_after_max_block_ms() {
+    let mut stage = Stage::with_configs(Script::default(), &[("max.block.ms", "700"), ("transactional.id", "mover")]);
+    stage.script.next(Api::InitProducerId, Reaction::Silence);
+    let began = stage.now.monotonic;
+    assert_eq!(stage.answer_to(Question::InitTransactions), Err(ClientError::TimedOut(None)));
+    assert_eq!(stage.now.monotonic.since(began).as_millis(), 700);
+}
+
+#[test]
 fn each_transaction_has_its_epoch() {
     let mut stage = begun();
     for is_committed in [true, false] {
