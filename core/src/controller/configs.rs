@@ -12,6 +12,7 @@ use super::{
     rules::MIN_IN_SYNC,
 };
 use crate::{
+    config::TopicConfig,
     error::ErrorCode,
     ids::BrokerId,
     record::internal::metadata::{ClearElrRecord, ConfigRecord, MetadataRecord},
@@ -90,7 +91,7 @@ impl Draft<'_> {
             let why = format!("The topic '{topic}' does not exist.");
             return Err(Refused::new(ErrorCode::UnknownTopicOrPartition, why));
         }
-        edited_topic(self.rules.topic_default(&self.image), current, edits)
+        edited_topic(TopicConfig::of_broker(self.broker_config()), current, edits)
     }
 
     fn edited_broker(

@@ -3,8 +3,18 @@
 //! Each record is applied to the draft's own image as it is added, so that what comes later in one request is decided on
 //! what came earlier in it: of two brokers that leave together, the second finds the leaders that the first left.
 
-use super::{Decision, catalog::Refused, image::Image, rules::Rules};
-use crate::{decider::Decided, error::ErrorCode, quorum::BATCH_BYTES_MAX, record::internal::metadata::MetadataRecord};
+use std::cell::OnceCell;
+
+use super::{
+    Decision,
+    catalog::Refused,
+    image::{Image, ResourceKind},
+    rules::{ControllerOptions, Rules},
+};
+use crate::{
+    config::BrokerConfig, decider::Decided, error::ErrorCode, quorum::BATCH_BYTES_MAX,
+    record::internal::metadata::MetadataRecord,
+};
 
 /// Records of one request (`QuorumController.MAX_RECORDS_PER_USER_OP`).
 const RECORDS_MAX: usize = 10_000;
@@ -15,14 +25,25 @@ pub(super) struct Draft<'a> {
     records: Vec<MetadataRecord>,
     /// The request was refused a part of what it asks for because it is too much.
     is_too_large: bool,
+    /// P2: a request may be about ten thousand topics, and a config have 32 KiB.
+    broker_config: OnceCell<BrokerConfig>,
 }
 
 impl<'a> Draft<'a> {
     pub fn new(rules: &'a Rules, image: Image) -> Self {
-        Self { rules, image, records: Vec::new(), is_too_large: false }
+        Self { rules, image, records: Vec::new(), is_too_large: false, broker_config: OnceCell::new() }
+    }
+
+    /// What this node goes by.
+    pub fn broker_config(&self) -> &BrokerConfig {
+        let ControllerOptions { node, config, .. } = &self.rules.options;
+        self.broker_config.get_or_init(|| self.image.broker_config(*node, config))
     }
 
     pub fn push(&mut self, record: MetadataRecord) {
+        if matches!(&record, MetadataRecord::Config(set) if set.resource_type == ResourceKind::Broker as i8) {
+            self.broker_config.take();
+        }
         // Nothing in an image depends on a record's offset.
         self.image.apply(&record, 0);
         self.records.push(record);

@@ -7,7 +7,7 @@ use super::{
     image::{ConfigResource, Image, TopicRegistration},
 };
 use crate::{
-    config::{BrokerConfig, TopicConfig},
+    config::{BrokerConfig, value::Value},
     ids::BrokerId,
     time::Instant,
 };
@@ -50,7 +50,8 @@ impl ControllerOptions {
 }
 
 pub(super) const MIN_IN_SYNC: &str = "min.insync.replicas";
-const FLUSH: &str = "flush.messages";
+/// A topic's name for it, and a broker's.
+const FLUSH: [&str; 2] = ["flush.messages", "log.flush.interval.messages"];
 const UNCLEAN: &str = "unclean.leader.election.enable";
 
 #[derive(Clone, Debug)]
@@ -63,42 +64,37 @@ impl Rules {
         Self { options }
     }
 
-    /// What this node goes by.
-    pub fn broker_config(&self, image: &Image) -> BrokerConfig {
-        image.broker_config(self.options.node, &self.options.config)
-    }
-
-    /// What a topic without configs of its own goes by.
-    pub fn topic_default(&self, image: &Image) -> TopicConfig {
-        TopicConfig::of_broker(&self.broker_config(image))
-    }
-
-    /// The size of the in-sync set below which replicas are eligible: never more than the topic has replicas.
+    /// The size of the in-sync set below which replicas are eligible.
+    ///
+    /// R1: not cut down to the number of replicas, which need not be the same for all partitions of a topic. Where all of a
+    /// partition's are in sync there is nobody to be eligible.
     pub fn min_in_sync(&self, image: &Image, topic: &TopicRegistration) -> usize {
-        let own = self.own_value(image, topic, MIN_IN_SYNC).and_then(|value| value.trim().parse().ok());
-        let set = own.unwrap_or_else(|| self.broker_config(image).min_in_sync_replicas);
-        topic.replication_factor().min(set as usize)
+        let set = value_on(image, self.options.node, topic, [MIN_IN_SYNC; 2]);
+        set.unwrap_or(self.options.config.min_in_sync_replicas) as usize
     }
 
     pub fn is_unclean_allowed(&self, image: &Image, topic: &TopicRegistration) -> bool {
-        match self.own_value(image, topic, UNCLEAN) {
-            Some(value) => value.trim().eq_ignore_ascii_case("true"),
-            None => self.broker_config(image).unclean_leader_election,
-        }
+        value_on(image, self.options.node, topic, [UNCLEAN; 2]).unwrap_or(self.options.config.unclean_leader_election)
     }
 
     /// Whether a record of the topic counts on that broker only once it is flushed (`flush.messages=1`). All brokers of a host are
     /// started with the same configs.
     pub fn is_flushed(&self, image: &Image, topic: &TopicRegistration, on: BrokerId) -> bool {
-        match self.own_value(image, topic, FLUSH) {
-            Some(value) => value.trim() == "1",
-            None => image.broker_config(on, &self.options.config).flush_messages == 1,
-        }
+        value_on(image, on, topic, FLUSH).unwrap_or(self.options.config.flush_messages) == 1
     }
+}
 
-    fn own_value<'a>(&self, image: &'a Image, topic: &TopicRegistration, name: &str) -> Option<&'a str> {
-        image.configs().value(&ConfigResource::topic(topic.name()), name).map(|value| &**value)
-    }
+/// What was set for the topic, or else for the node, or else for all. P2: it is asked for each partition, and so reads no other config.
+fn value_on<T: Value>(
+    image: &Image,
+    node: BrokerId,
+    topic: &TopicRegistration,
+    [own, of_broker]: [&str; 2],
+) -> Option<T> {
+    let value = |resource, name| T::parse(image.configs().value(&resource, name)?.trim()).ok();
+    value(ConfigResource::topic(topic.name()), own)
+        .or_else(|| value(ConfigResource::broker(node), of_broker))
+        .or_else(|| value(ConfigResource::all_brokers(), of_broker))
 }
 
 /// When `every` passed since then.

@@ -331,19 +331,15 @@ fn a_feature_changes_once_in_a_request_and_all_of_them_in_one_batch() {
 #[test]
 fn what_a_node_goes_by_was_set_for_it_or_for_all_or_when_it_started() {
     let mut cluster = Cluster::of(2);
-    cluster.assigned("t", &[&[1]]);
     cluster.set(ConfigResource::all_brokers(), "log.retention.ms", "5").unwrap();
     cluster.set(ConfigResource::broker(BrokerId(2)), "log.retention.ms", "6").unwrap();
-    cluster.set(ConfigResource::topic("t"), "segment.bytes", "7000").unwrap();
     let started =
         crate::config::BrokerConfig { retention_bytes: crate::config::value::Limit(Some(9)), ..Default::default() };
-    let told = |node, topic| {
-        let config = cluster.image().topic_config(BrokerId(node), &started, topic);
-        (config.retention.0, config.segment_bytes, config.retention_bytes.0)
+    let told = |node| {
+        let config = crate::config::TopicConfig::of_broker(&cluster.image().broker_config(BrokerId(node), &started));
+        (config.retention.0, config.retention_bytes.0)
     };
-    assert_eq!(told(1, "t"), (Some(5), 7_000, Some(9)));
-    assert_eq!(told(2, "t"), (Some(6), 7_000, Some(9)));
-    assert_eq!(told(2, "u"), (Some(6), 1 << 30, Some(9)));
+    assert_eq!([1, 2].map(told), [(Some(5), Some(9)), (Some(6), Some(9))]);
 }
 
 /// P2: a deadline that no turn moves has the host go round without a rest.

@@ -65,7 +65,7 @@ impl Draft<'_> {
         // Before its partitions are placed, which takes long.
         self.check_batch(1)?;
         self.image.topics().check_name_is_free(&new.name)?;
-        let config = checked_topic_config(self.rules.topic_default(&self.image), &new.overrides)?;
+        let config = checked_topic_config(TopicConfig::of_broker(self.broker_config()), &new.overrides)?;
         let partitions = self.planned(rng, new)?;
         self.check_room(1, partitions.len() as i32)?;
         self.check_batch(1 + new.overrides.len() + partitions.len())?;
@@ -115,7 +115,7 @@ impl Draft<'_> {
             let why = "Number of partitions was set to an invalid non-positive value.";
             return refuse(ErrorCode::InvalidPartitions, why.to_owned());
         }
-        let defaults = self.rules.broker_config(&self.image);
+        let defaults = self.broker_config();
         let count = if new.partitions == -1 { defaults.partitions_default } else { new.partitions };
         let factor = match new.replication_factor {
             -1 => i16::try_from(defaults.replication_factor_default).unwrap_or(i16::MAX),

@@ -1,10 +1,7 @@
-//! What nodes and topics go by: what was set for them, over what was set for all, over what the node was started with.
+//! What nodes go by: what was set for them, over what was set for all, over what the node was started with.
 
 use super::{ConfigResource, Image};
-use crate::{
-    config::{BrokerConfig, TopicConfig},
-    ids::BrokerId,
-};
+use crate::{config::BrokerConfig, ids::BrokerId};
 
 impl Image {
     /// What a node that was started with `started` goes by. A value that it does not take changes nothing: it was set by a
@@ -15,15 +12,6 @@ impl Image {
             for (name, value) in self.configs.get(&resource).into_iter().flatten() {
                 _ = config.set(name, value);
             }
-        }
-        config
-    }
-
-    /// What a topic goes by on that node.
-    pub fn topic_config(&self, node: BrokerId, started: &BrokerConfig, topic: &str) -> TopicConfig {
-        let mut config = TopicConfig::of_broker(&self.broker_config(node, started));
-        for (name, value) in self.configs.get(&ConfigResource::topic(topic)).into_iter().flatten() {
-            _ = config.set(name, value);
         }
         config
     }

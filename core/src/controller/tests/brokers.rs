@@ -154,6 +154,18 @@ fn an_unregistered_broker_stays_eligible() {
     assert_eq!(cluster.state(topic, 0), (Some(1), vec![1], vec![2]));
 }
 
+/// R1.
+#[test]
+fn who_is_eligible_does_not_depend_on_the_replicas_of_another_partition() {
+    let mut cluster = Cluster::of(2);
+    let topic = cluster.assigned("t", &[&[1, 2], &[1, 2]]);
+    cluster.set(ConfigResource::topic("t"), "min.insync.replicas", "2").unwrap();
+    let fewer = Reassignment { topic: text("t"), partition: 0, replicas: Some(ids(&[1])) };
+    cluster.carry_out(cluster.controller.alter_partition_reassignments(&[fewer], true));
+    cluster.fence(2);
+    assert_eq!([0, 1].map(|partition| cluster.state(topic, partition).2), [vec![], vec![2]]);
+}
+
 #[test]
 fn an_offline_directory_takes_its_replicas_out_of_sync() {
     let mut cluster = Cluster::new();
