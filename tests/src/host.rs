@@ -6,6 +6,7 @@ mod cluster;
 mod cluster_dir;
 mod command;
 mod connection;
+mod found_voters;
 mod line;
 mod low_water;
 mod neighbours;

@@ -172,13 +172,28 @@ fn a_data_directory_is_for_the_quorum_that_it_was_made_with() {
     for voter in ["broker-1", "broker-2"] {
         std::fs::remove_dir_all(several.path().join(voter)).unwrap();
     }
-    refuse(on(several.path(), "--brokers 3 --voters 2"), "most voters have no log dir (broker-1, broker-2)");
+    refuse(on(several.path(), "--brokers 3 --voters 2"), "most voters have no log dir (1, 2)");
 
     let one = one.path().join("alone");
     start(on(&one, "--brokers 1")).stop();
     refuse(on(&one, "--brokers 3"), "made for one broker");
     std::os::unix::fs::symlink(several.path(), one.join("moved-0")).unwrap();
     refuse(on(&one, "--brokers 1"), "moved-0 is a symbolic link");
+}
+
+#[test]
+fn the_only_voter_is_not_started_again_without_its_log_dir() {
+    let dir = tempfile::tempdir().unwrap();
+    let mut host = Command::new(HOST);
+    host.args(["--port", "0", "--brokers", "2", "--voters", "1", "--data"]).arg(dir.path());
+    let mut program = Program::spawn_commanded(host.stdin(Stdio::piped()).stderr(Stdio::piped()));
+    program.say("kill 1");
+    assert_eq!(program.next_line(), "killed 1");
+    std::fs::rename(dir.path().join("broker-1"), dir.path().join("broker-1.old")).unwrap();
+    program.say("start 1");
+    let said = BufReader::new(program.stderr().unwrap()).lines().next().unwrap().unwrap();
+    assert!(said.contains("most voters have no log dir (1)"), "{said}");
+    assert!(!dir.path().join("broker-1").exists());
 }
 
 #[test]

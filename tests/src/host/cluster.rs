@@ -1,6 +1,6 @@
 //! Brokers of one cluster, each with a door for clients and one for its peers, on a thread of its own or in a process.
 
-use std::{net::SocketAddr, path::PathBuf, sync::Arc, time::Duration};
+use std::{net::SocketAddr, ops::Range, path::PathBuf, sync::Arc, time::Duration};
 
 use ottla_core::{
     effect::Address,
@@ -109,9 +109,6 @@ impl Cluster {
             voters: voting.map(|index| BrokerId(i32::from(index) + 1)).collect(),
             is_broker: true,
         });
-        if let (Some(shared), Some(membership)) = (&shared, &membership) {
-            shared.check_voters(&membership.voters, controllers == 0).map_err(CannotStart::Storage)?;
-        }
         let neighbours = Neighbours::default();
         let mut cluster = Self { seats: Vec::new(), brokers, program, neighbours, on_told, dir: shared };
         let mut racks = racks.iter().cycle();
@@ -131,7 +128,7 @@ impl Cluster {
             let options = Options { id: BrokerId(id), port, storage, configs, membership };
             cluster.seats.push(Seat { options, clients, _peers: peers, life: 0, state: State::Down });
         }
-        (0..cluster.seats.len()).try_for_each(|index| cluster.begin(index))?;
+        cluster.begin(0..cluster.seats.len())?;
         Ok(cluster)
     }
 
@@ -179,7 +176,7 @@ impl Cluster {
             (State::Down, _) => true,
         };
         match verb {
-            Verb::Start => return self.begin(index).map_err(|why| why.to_string()),
+            Verb::Start => return self.begin(index..index + 1).map_err(|why| why.to_string()),
             _ if is_down => return Err(format!("broker {broker} does not run")),
             Verb::Kill => self.take(index).into_iter().for_each(Running::kill),
             _ => self.stop(index, Stop::OfOne),
@@ -212,18 +209,25 @@ impl Cluster {
         is_news.then_some(told)
     }
 
-    /// A new life on what the last one kept.
-    fn begin(&mut self, index: usize) -> Result<(), CannotStart> {
-        let seat = &mut self.seats[index];
-        seat.life += 1;
-        let running = match &self.program {
-            Some(program) => {
-                let started = Process::start(program, &seat.options, seat.life, self.on_told.clone());
-                Running::Process(started.map_err(CannotStart::Platform)?)
+    /// For each a new life on what the last one kept.
+    fn begin(&mut self, seats: Range<usize>) -> Result<(), CannotStart> {
+        let first = self.seats.first().and_then(|seat| seat.options.membership.as_ref());
+        let found = self.dir.as_ref().zip(first).map(|(dir, first)| dir.voters(&first.voters));
+        let found = found.transpose().map_err(CannotStart::Storage)?;
+        for seat in &mut self.seats[seats] {
+            let mut options = seat.options.clone();
+            if let Some((membership, found)) = options.membership.as_mut().zip(found.as_ref()) {
+                membership.voters = found.for_node(options.id);
             }
-            None => Running::Thread(on_thread(&seat.options, seat.life, &self.neighbours, &self.on_told)?),
-        };
-        seat.state = State::Up(running);
+            seat.life += 1;
+            seat.state = State::Up(match &self.program {
+                Some(program) => {
+                    let started = Process::start(program, &options, seat.life, self.on_told.clone());
+                    Running::Process(started.map_err(CannotStart::Platform)?)
+                }
+                None => Running::Thread(on_thread(options, seat.life, &self.neighbours, &self.on_told)?),
+            });
+        }
         Ok(())
     }
 
@@ -245,7 +249,7 @@ impl Cluster {
     }
 }
 
-fn on_thread(options: &Options, life: u32, neighbours: &Neighbours, on_told: &OnTold) -> Result<Host, CannotStart> {
+fn on_thread(options: Options, life: u32, neighbours: &Neighbours, on_told: &OnTold) -> Result<Host, CannotStart> {
     let id = options.id;
     // Lives as long as the broker's thread does, however that ends.
     let ending = Ending { on_told: on_told.clone(), id, life };
@@ -255,7 +259,7 @@ fn on_thread(options: &Options, life: u32, neighbours: &Neighbours, on_told: &On
         Ok(()) => on_told(Told::Ready(id)),
         Err(why) => on_told(Told::CannotStart(id, CannotStart::Recovery(why).to_string())),
     });
-    Host::begin(options.clone(), neighbours.clone(), on_recovery, on_ready)
+    Host::begin(options, neighbours.clone(), on_recovery, on_ready)
 }
 
 /// Tells that a broker's thread ended when it is dropped.

@@ -11,11 +11,12 @@ use ottla_core::{
     ids::BrokerId,
     log::{
         MetaProperties,
-        layout::{CATALOG, META_PROPERTIES, METADATA_TOPIC, partition_dir},
+        layout::{CATALOG, META_PROPERTIES},
     },
 };
 use rustix::fd::OwnedFd;
 
+use super::found_voters::{FoundVoters, log_dir_name};
 use crate::storage::files::{CannotOpen, lock};
 
 /// Who votes, as the command line says it. Other voters would begin a metadata log of their own, in which there are no
@@ -59,16 +60,12 @@ impl ClusterDir {
         Ok(Some(Self { path: path.to_owned(), cluster_id, _lock: lock }))
     }
 
+    /// Who votes by now, where `first` did at the first start.
+    ///
     /// # Errors
-    /// Where most `voters` have lost their log dirs and others have not: the empty ones could elect one of their own, and begin anew.
-    pub fn check_voters(&self, voters: &[BrokerId], are_brokers: bool) -> Result<(), CannotOpen> {
-        let names = voters.iter().map(|id| log_dir_name(id.0, are_brokers));
-        let lost: Vec<String> = names.filter(|name| !self.path.join(name).join(META_PROPERTIES).exists()).collect();
-        if lost.len() * 2 <= voters.len() || !entries(&self.path).any(|log_dir| has_metadata(&log_dir)) {
-            return Ok(());
-        }
-        let why = format!("most voters have no log dir ({}), and the others' logs would be removed", lost.join(", "));
-        Err(CannotOpen { dir: self.path.clone(), why })
+    /// Where most of them have lost their log dirs: the empty ones could elect one of their own, and begin anew.
+    pub fn voters(&self, first: &[BrokerId]) -> Result<FoundVoters, CannotOpen> {
+        FoundVoters::read(&self.path, first).map_err(|why| CannotOpen { dir: self.path.clone(), why })
     }
 
     /// A node's log dir, with its properties beside it.
@@ -77,21 +74,6 @@ impl ClusterDir {
         let written = fs::write(log_dir.with_extension("properties"), properties(id, is_broker, &log_dir, addresses));
         written.map(|()| log_dir).map_err(|why| CannotOpen { dir: self.path.clone(), why: why.to_string() })
     }
-}
-
-fn log_dir_name(id: i32, is_broker: bool) -> String {
-    format!("{}-{id}", if is_broker { "broker" } else { "controller" })
-}
-
-fn entries(dir: &Path) -> impl Iterator<Item = PathBuf> + use<> {
-    fs::read_dir(dir).into_iter().flatten().flatten().map(|entry| entry.path())
-}
-
-/// Whether a leader was ever elected, which a first start that was killed may not have come to.
-fn has_metadata(log_dir: &Path) -> bool {
-    entries(&log_dir.join(&*partition_dir(METADATA_TOPIC, 0)))
-        .filter(|file| file.extension().is_some_and(|kind| kind == "log" || kind == "checkpoint"))
-        .any(|file| file.metadata().is_ok_and(|file| file.len() > 0))
 }
 
 fn keep(file: &Path, text: &str) -> io::Result<()> {

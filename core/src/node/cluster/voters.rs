@@ -50,6 +50,10 @@ impl Cluster {
         if !is_due || !self.log.quorum().is_some_and(|quorum| quorum.voters().contains(quorum.me())) {
             return false;
         }
+        // A leader would refuse itself until its epoch is committed.
+        if leader == self.log.me().id && self.log.quorum().is_some_and(|own| own.check_may_change_voters().is_err()) {
+            return false;
+        }
         let voter = self.own_voter();
         self.introduced = Introduced { epoch, again_at: None };
         if self.log.named_voters().is_some_and(|voters| voters.contains(&voter)) {

@@ -102,3 +102,24 @@ fn voters_come_and_go_and_are_known_after_a_restart() {
     assert_eq!(Tool::Topics.said(host.addresses()[3], &["--list"]), "decided\n");
     host.stop();
 }
+
+#[test]
+fn the_first_voter_observes_on_a_new_disk_once_others_vote() {
+    let dir = tempfile::tempdir().unwrap();
+    let arguments = ["--brokers", "3", "--voters", "1", "--port", "0", "--data", dir.path().to_str().unwrap()];
+    let host = Program::start(HOST, &arguments);
+    name_voters(host.address());
+    for properties in ["broker-2.properties", "broker-3.properties"].map(|name| dir.path().join(name)) {
+        Tool::MetadataQuorum
+            .said(host.address(), &["--command-config", properties.to_str().unwrap(), "add-controller"]);
+    }
+    Tool::Topics.said(host.address(), &["--create", "--topic", "decided"]);
+    host.stop();
+    std::fs::remove_dir_all(dir.path().join("broker-1")).unwrap();
+
+    let host = Program::start(HOST, &arguments);
+    let status = Tool::MetadataQuorum.said(host.address(), STATUS);
+    assert_eq!(ids(&members(&status, "CurrentObservers")), [1], "{status}");
+    assert_eq!(Tool::Topics.said(host.address(), &["--list"]), "decided\n");
+    host.stop();
+}

@@ -1,0 +1,98 @@
+//! Who votes, by the log dirs of a data directory. In Kafka its operator knows that, and formats a new disk accordingly.
+
+use std::{
+    fs,
+    path::{Path, PathBuf},
+};
+
+use ottla_core::{
+    ids::{BrokerId, DirectoryId, LeaderEpoch, Offset},
+    log::{
+        MetaProperties,
+        layout::{META_PROPERTIES, METADATA_TOPIC, partition_dir},
+    },
+    quorum::{ReplicaKey, Voters},
+    record::{Batch, internal::ControlRecord},
+};
+
+pub(super) struct FoundVoters {
+    /// As the command line says them.
+    first: Vec<BrokerId>,
+    /// The same, unless a log has named others since (KIP-853).
+    current: Voters,
+    /// Of those that it has named, who has the log dir that it was named with. `None`: none are named.
+    intact: Option<Vec<BrokerId>>,
+}
+
+impl FoundVoters {
+    /// # Errors
+    /// In words, where most voters have lost their log dirs and somebody has not.
+    pub fn read(data: &Path, first: &[BrokerId]) -> Result<Self, String> {
+        let log_dirs: Vec<(ReplicaKey, PathBuf)> = entries(data).filter_map(|dir| Some((key_of(&dir)?, dir))).collect();
+        // None before a leader is elected, which a first start that was killed may not have come to.
+        let latest = log_dirs.iter().filter_map(|(_, dir)| FoundLog::read(dir)).max_by_key(|log| log.end);
+        let (has_begun, named) = (latest.is_some(), latest.and_then(|log| log.voters));
+        let in_any_dir = || Voters::new(first.iter().map(|&id| ReplicaKey { id, directory: DirectoryId::ZERO }));
+        let (are_named, current) = (named.is_some(), named.unwrap_or_else(in_any_dir));
+        let has_dir = |id: &BrokerId| log_dirs.iter().any(|(key, _)| key.id == *id && current.contains(*key));
+        let (intact, lost): (Vec<BrokerId>, Vec<BrokerId>) = current.ids().partition(has_dir);
+        if has_begun && lost.len() >= current.majority() {
+            let lost = Vec::from_iter(lost.iter().map(BrokerId::to_string)).join(", ");
+            return Err(format!("most voters have no log dir ({lost}), and the others' logs would be removed"));
+        }
+        Ok(Self { first: first.to_vec(), current, intact: are_named.then_some(intact) })
+    }
+
+    /// Those that a node goes by until its own log names some. One on a new disk observes: by the first ones it might elect itself.
+    pub fn for_node(&self, node: BrokerId) -> Vec<BrokerId> {
+        match &self.intact {
+            Some(intact) if !intact.contains(&node) => self.current.ids().filter(|id| *id != node).collect(),
+            _ => self.first.clone(),
+        }
+    }
+}
+
+/// A metadata log, as far as it can be read. Its node may be writing to it.
+struct FoundLog {
+    end: (LeaderEpoch, Offset),
+    voters: Option<Voters>,
+}
+
+impl FoundLog {
+    fn read(log_dir: &Path) -> Option<Self> {
+        let mut files: Vec<PathBuf> = entries(&log_dir.join(&*partition_dir(METADATA_TOPIC, 0))).collect();
+        files.sort();
+        let of_kind = |kind: &'static str| files.iter().filter(move |file| file.extension() == Some(kind.as_ref()));
+        let (mut end, mut voters) = (None, None);
+        for bytes in of_kind("checkpoint").chain(of_kind("log")).filter_map(|file| fs::read(file).ok()) {
+            for batch in Batch::split(bytes.into(), true).map_while(Result::ok).take_while(Batch::crc_is_right) {
+                end = Some((batch.header().partition_leader_epoch, batch.header().last_offset()));
+                voters = named_in(&batch).or(voters);
+            }
+        }
+        Some(Self { end: end?, voters })
+    }
+}
+
+fn named_in(batch: &Batch) -> Option<Voters> {
+    let records = batch.header().is_control().then(|| ControlRecord::of_batch(batch))?.ok()?;
+    records.iter().rev().find_map(|(_, record)| {
+        let ControlRecord::Voters(named) = record else { return None };
+        Some(Voters::new(named.voters.iter().map(|it| ReplicaKey { id: it.voter, directory: it.directory })))
+    })
+}
+
+/// `None` too of a log dir that was moved aside, as `broker-1.old`.
+fn key_of(log_dir: &Path) -> Option<ReplicaKey> {
+    let MetaProperties { node, directory, .. } = MetaProperties::parse(&fs::read(log_dir.join(META_PROPERTIES)).ok()?)?;
+    let is_in_place = [true, false].into_iter().any(|is_broker| log_dir.ends_with(log_dir_name(node.0, is_broker)));
+    is_in_place.then_some(ReplicaKey { id: node, directory })
+}
+
+pub(super) fn log_dir_name(id: i32, is_broker: bool) -> String {
+    format!("{}-{id}", if is_broker { "broker" } else { "controller" })
+}
+
+fn entries(dir: &Path) -> impl Iterator<Item = PathBuf> + use<> {
+    fs::read_dir(dir).into_iter().flatten().flatten().map(|entry| entry.path())
+}
