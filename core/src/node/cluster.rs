@@ -66,7 +66,7 @@ pub struct ClusterOptions {
     pub idle_interval: Duration,
     /// The highest `kraft.version` that this node speaks: an older build's is lower.
     pub kraft_version_max: i16,
-    /// Bytes of committed records between two snapshots.
+    /// Bytes of committed batches between two snapshots.
     pub snapshot_bytes: u64,
 }
 

@@ -86,6 +86,8 @@ pub struct CommittedBatch {
     pub end: LogPosition,
     pub timestamp: Timestamp,
     pub records: Vec<Bytes>,
+    /// What it takes in the log, in bytes.
+    pub size: usize,
 }
 
 /// Why a leader does not append.

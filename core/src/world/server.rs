@@ -142,7 +142,7 @@ impl StorageMood {
 }
 
 /// Bytes of committed metadata between two snapshots.
-const SNAPSHOT_BYTES: u64 = 2_000;
+const SNAPSHOT_BYTES: u64 = 4_000;
 /// Of every cluster in a world.
 const CLUSTER_ID: &str = "b3R0bGEgaW4gYSB3b3JsZA";
 

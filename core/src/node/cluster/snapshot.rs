@@ -32,7 +32,7 @@ impl Progress {
 
     pub fn on_batch(&mut self, batch: &CommittedBatch) {
         (self.end, self.timestamp) = (batch.end, batch.timestamp);
-        self.bytes += batch.records.iter().map(|record| record.len() as u64).sum::<u64>();
+        self.bytes += batch.size as u64;
     }
 
     /// A snapshot stands for everything before it.

@@ -196,7 +196,7 @@ impl MetadataLog {
                 values(&batch).unwrap_or_default()
             };
             let (first, timestamp) = (header.base_offset, header.max_timestamp);
-            self.tell(Told::Committed(CommittedBatch { first, end, timestamp, records }));
+            self.tell(Told::Committed(CommittedBatch { first, end, timestamp, records, size: batch.size() }));
         }
     }
 
