@@ -1,20 +1,19 @@
 //! Expressions that stand for names: topics that consumers subscribe to (KIP-848), transactional ids that are looked for
 //! (KIP-1152). They are RE2's, as Kafka's coordinators read them, and take time in proportion to the name.
 //!
-//! Differs from RE2: `\Q…\E`, `\C` and classes of Unicode (`\pL`) are not known.
-
-use std::{fmt, sync::Arc};
+//! Differs from RE2: `\Q…\E`, `\C` and classes of Unicode (`\pL`) are not known. An expression has 200 groups at most, and about
+//! 2,000 characters with its repeats written out.
 
 use regex_lite::{Regex, RegexBuilder};
 
-/// Of an expression as it is kept, and how deep its brackets may lie in each other.
-const BYTES_MAX: usize = 1 << 14;
+/// Of an expression as it is compiled, and how deep its brackets may lie in each other.
+const BYTES_MAX: usize = 1 << 16;
 const DEPTH_MAX: u32 = 50;
-/// P3: the library keeps room for each group in each state from one match to the next, which may be megabytes.
-const GROUPS_KEPT_MAX: usize = 8;
+const GROUPS_MAX: usize = 200;
 
-#[derive(Clone)]
-pub struct Pattern(Arc<(String, Regex)>);
+/// P3: a broker keeps none beyond a turn. The library has room for each group in each state, which may be megabytes.
+#[derive(Clone, Debug)]
+pub struct Pattern(Regex);
 
 impl Pattern {
     /// # Errors
@@ -24,33 +23,16 @@ impl Pattern {
             let built = RegexBuilder::new(text).size_limit(BYTES_MAX).nest_limit(DEPTH_MAX).build();
             built.map_err(|why| why.to_string())
         };
-        // By itself first: within brackets of ours `a)|(b` would do.
-        build(text)?;
-        let whole = build(&["^(?:", text, ")$"].concat())?;
-        Ok(Self(Arc::new((text.to_owned(), whole))))
-    }
-
-    pub fn text(&self) -> &str {
-        &self.0.0
+        // By itself first: within brackets of ours `a)|(b` would do. The whole match counts as a group.
+        if build(text)?.captures_len() > GROUPS_MAX + 1 {
+            return Err("too many groups".to_owned());
+        }
+        build(&["^(?:", text, ")$"].concat()).map(Self)
     }
 
     /// Whether it stands for the whole name.
     pub fn matches(&self, name: &str) -> bool {
-        let regex = &self.0.1;
-        // A clone has room of its own, which goes with it.
-        if regex.captures_len() > GROUPS_KEPT_MAX { regex.clone().is_match(name) } else { regex.is_match(name) }
-    }
-}
-
-impl PartialEq for Pattern {
-    fn eq(&self, other: &Self) -> bool {
-        self.text() == other.text()
-    }
-}
-
-impl fmt::Debug for Pattern {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.text().fmt(f)
+        self.0.is_match(name)
     }
 }
 
@@ -67,8 +49,16 @@ mod tests {
     }
 
     #[test]
+    fn long_ones_that_people_write_are_taken() {
+        let services = Vec::from_iter((0..40).map(|number| format!(r"(prod\.orders\.service-{number}\..*)")));
+        for text in [&services.join("|"), "[a-zA-Z0-9._-]{1,249}"] {
+            assert!(Pattern::new(text).unwrap().matches("prod.orders.service-39.eu"));
+        }
+    }
+
+    #[test]
     fn what_is_no_expression_is_refused() {
-        for text in ["(", "a)|(b", "[", "*", "a{2,1}", "a{1000}{1000}", &"(".repeat(1000)] {
+        for text in ["(", "a)|(b", "[", "*", "a{2,1}", "a{1000}{1000}", &"(".repeat(1000), &"()".repeat(201)] {
             assert!(Pattern::new(text).is_err(), "{text}");
         }
     }

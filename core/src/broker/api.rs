@@ -22,7 +22,7 @@ pub(super) mod alter_partition_reassignments;
 mod alter_replica_log_dirs;
 mod api_versions;
 mod consumer_group_describe;
-mod consumer_group_heartbeat;
+pub(super) mod consumer_group_heartbeat;
 pub(super) mod create_acls;
 pub(super) mod create_partitions;
 pub(super) mod create_topics;

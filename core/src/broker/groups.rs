@@ -14,7 +14,7 @@ use crate::{
     wire::Api,
 };
 
-/// Of the protocols and subscriptions of all members at this broker, which are kept long after their connections have ended (P3).
+/// Of the protocols, assignments and subscriptions of all members at this broker, which are kept long after their connections have ended (P3).
 const METADATA_BYTES_MAX: usize = 64 * 1024 * 1024;
 /// So much a member may always have: nobody counts for it, and those that have much cannot lock it out.
 const METADATA_BYTES_FREE: usize = 4 * 1024;
@@ -54,7 +54,7 @@ impl Groups {
         if bytes <= METADATA_BYTES_FREE {
             return Ok(());
         }
-        let kept = self.coordinators().map(|(_, coordinator)| coordinator.protocol_bytes(member));
+        let kept = self.coordinators().map(|(_, coordinator)| coordinator.metadata_bytes(member));
         if bytes + kept.sum::<usize>() > METADATA_BYTES_MAX { Err(ErrorCode::GroupMaxSizeReached) } else { Ok(()) }
     }
 
@@ -159,6 +159,22 @@ mod tests {
         assert!(asked.is_parked());
         broker.commit();
         assert_eq!([1, 0].map(|partition| touch(&mut broker, &mut groups, partition)), [0, 1]);
+    }
+
+    #[test]
+    fn a_member_that_is_too_large_for_the_log_is_not_sent_elsewhere() {
+        let (mut broker, mut groups) = (TestBroker::new(), Groups::default());
+        let topic = broker.with_topic(OFFSETS_TOPIC, 1, &[("max.message.bytes", "300")]);
+        broker.turn(|topics, turn| groups.on_touched(turn, topics, TopicPartition { topic, partition: 0 }));
+        let mut request = kafka_wire::ConsumerGroupHeartbeatRequest::default();
+        (request.group_id, request.member_id, request.rebalance_timeout_ms) = ("g".into(), "m".into(), 1);
+        (request.subscribed_topic_regex, request.topic_partitions) = (Some("t".repeat(300).into()), Some(Vec::new()));
+        let asked = broker.ask((Api::ConsumerGroupHeartbeat, 1), &request, |topics, turn, ask, request| {
+            groups.on_consumer_group_heartbeat(turn, topics, ask, (request, Sender::of(None, [0; 4].into())));
+            groups.carry_out(turn, topics).remove(0).1
+        });
+        let told: kafka_wire::ConsumerGroupHeartbeatResponse = asked.answer();
+        assert_eq!(told.error_code, ErrorCode::UnknownServerError.code());
     }
 
     #[test]

@@ -276,7 +276,7 @@ impl<S: Shard> Seats<S> {
 
 impl TopicView for Topics {
     fn version(&self) -> u64 {
-        self.catalog.version().wrapping_add(self.catalog.image_end() as u64)
+        self.catalog.topics_version()
     }
 
     fn topic(&self, name: &str) -> Option<(TopicId, i32)> {

@@ -128,7 +128,9 @@ configs! { BrokerConfig;
     consumer_heartbeat_interval_max: u32 = "group.consumer.max.heartbeat.interval.ms", false, "15000", positive;
     /// Which way a group that has members may go between the classic protocol and the consumer protocol.
     migration_policy: MigrationPolicy = "group.consumer.migration.policy", false, "bidirectional";
-    /// Members of one group.
+    /// Members of one group of the consumer protocol.
+    consumer_members_max: u32 = "group.consumer.max.size", false, "2147483647", positive;
+    /// Members of one classic group.
     group_members_max: u32 = "group.max.size", false, "2147483647", positive;
     /// Partitions of `__transaction_state`: as many coordinators share the transactional ids.
     transactions_partitions: i32 = "transaction.state.log.num.partitions", false, "50", positive;

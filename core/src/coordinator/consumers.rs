@@ -65,7 +65,7 @@ impl Coordinator {
     }
 
     pub(super) fn has_room_in(&self, group: &ConsumerGroup) -> bool {
-        group.members.len() < MEMBERS_MAX.min(self.options.members_max as usize)
+        group.members.len() < MEMBERS_MAX.min(self.options.consumer_members_max as usize)
     }
 
     /// Whether the topics may have changed since the group last looked at them.

@@ -137,12 +137,12 @@ impl Coordinator {
         classics.chain(consumers)
     }
 
-    /// Of what all members have said in JoinGroup, or have subscribed to without it, but for one member of one group.
-    pub fn protocol_bytes(&self, but: (&str, &str)) -> usize {
+    /// Of what all members have said in JoinGroup and were given in SyncGroup, or have subscribed to without them, but for one member of one group.
+    pub fn metadata_bytes(&self, but: (&str, &str)) -> usize {
         let mut bytes = 0;
         for (group, classic) in &self.classics {
             let others = classic.members().iter().filter(|(member, _)| (&**group, &***member) != but);
-            bytes += others.map(|(_, member)| member.protocol_bytes()).sum::<usize>();
+            bytes += others.map(|(_, member)| member.metadata_bytes()).sum::<usize>();
         }
         for (group, consumers) in self.recorded().consumers() {
             let others = consumers.members.iter().filter(|(member, _)| (&**group, &***member) != but);
@@ -151,7 +151,10 @@ impl Coordinator {
                     Some(classic) => {
                         classic.supported_protocols.iter().map(|it| it.name.len() + it.metadata.len()).sum()
                     }
-                    None => subscription_bytes(member.metadata.subscribed_topic_names.iter().map(|name| &**name)),
+                    None => {
+                        let named = member.metadata.subscribed_topic_names.iter();
+                        subscription_bytes(named.chain(&member.metadata.subscribed_topic_regex).map(|name| &**name))
+                    }
                 };
             }
         }
@@ -170,7 +173,7 @@ impl Coordinator {
     }
 }
 
-/// What it takes to keep these names of topics.
+/// What it takes to keep these names of topics, or expressions for them.
 pub fn subscription_bytes<'a>(names: impl IntoIterator<Item = &'a str>) -> usize {
     const BYTES_OF_EACH: usize = 32;
     names.into_iter().map(|name| BYTES_OF_EACH + name.len()).sum()

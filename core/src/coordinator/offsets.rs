@@ -125,16 +125,10 @@ impl Coordinator {
             Some(group) if !group.is_empty() && !group.has_consumers() => return Err(ErrorCode::NonEmptyGroup),
             _ => {}
         }
-        let is_read = |topic: &&str| {
-            classic.is_some_and(|group| group.is_subscribed_to(topic))
-                || consumers.is_some_and(|group| group.is_subscribed_to(topic))
-        };
-        // P3: members are looked through once for a topic, however many of its partitions are named.
-        let named: SortedSet<&str> = partitions.iter().map(|(topic, _)| &**topic).collect();
-        let read: SortedSet<&str> = named.iter().copied().filter(is_read).collect();
-        let result = |(topic, _): &(Arc<str>, _)| match read.contains(&**topic) {
-            true => Err(ErrorCode::GroupSubscribedToTopic),
-            false => Ok(()),
+        let unread = self.unread(id, partitions.iter().map(|(topic, _)| &**topic).collect());
+        let result = |(topic, _): &(Arc<str>, _)| match unread.contains(&**topic) {
+            true => Ok(()),
+            false => Err(ErrorCode::GroupSubscribedToTopic),
         };
         let results = partitions.iter().map(result).collect();
         let asked: SortedSet<(Arc<str>, PartitionIndex)> =
@@ -162,7 +156,10 @@ impl Coordinator {
         let (mut records, mut forgotten) = (Vec::new(), Vec::new());
         for id in self.classics.keys().chain(self.sessions.keys()) {
             let before = records.len();
-            records.extend(self.forgotten_offsets(id, |partition| self.is_expired(now, id, partition)));
+            let kept = self.recorded().offsets().get(id).into_iter().flat_map(|offsets| offsets.keys());
+            let unread =
+                self.unread(id, kept.filter(|of| self.is_old(now, id, of)).map(|(topic, _)| &**topic).collect());
+            records.extend(self.forgotten_offsets(id, |of| unread.contains(&*of.0) && self.is_old(now, id, of)));
             let offsets = self.recorded().offsets().get(id).map_or(0, |offsets| offsets.len());
             let is_empty = match self.classics.get(id) {
                 Some(group) => group.is_empty(),
@@ -179,15 +176,22 @@ impl Coordinator {
         }
     }
 
-    fn is_expired(&self, now: Now, id: &GroupId, key @ (topic, partition): &(Arc<str>, PartitionIndex)) -> bool {
+    /// Those of `topics` that no member subscribes to. P2: members are not looked through for each partition.
+    fn unread<'a>(&self, id: &GroupId, mut topics: SortedSet<&'a str>) -> SortedSet<&'a str> {
+        if let Some(classic) = self.classics.get(id) {
+            topics.retain(|topic| !classic.is_subscribed_to(topic));
+        } else if let Some(consumers) = self.recorded().consumers().get(id) {
+            consumers.remove_subscribed(&mut topics);
+        }
+        topics
+    }
+
+    fn is_old(&self, now: Now, id: &GroupId, key @ (topic, partition): &(Arc<str>, PartitionIndex)) -> bool {
         let value = self.recorded().offsets().get(id).and_then(|offsets| offsets.get(key));
         // What an open transaction is about to commit is in use.
         let Some(value) = value.filter(|_| !self.recorded().is_pending(id, topic, *partition)) else { return false };
-        let (classic, consumers) = (self.classics.get(id), self.recorded().consumers().get(id));
-        let since = match classic {
-            Some(group) if group.is_subscribed_to(topic) => None,
+        let since = match self.classics.get(id) {
             Some(group) => group.idle_since(value.commit_timestamp),
-            None if consumers.is_some_and(|group| group.is_subscribed_to(topic)) => None,
             None => Some(value.commit_timestamp),
         };
         let Some(since) = since else { return false };

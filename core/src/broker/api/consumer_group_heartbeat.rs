@@ -72,7 +72,8 @@ impl Groups {
         let without_words = |error: ErrorCode| Refusal::new(error, String::new());
         let checked = Self::check_consumer_protocol(topics).map_err(without_words).and_then(|()| check(ask, &request));
         let beaten = checked.and_then(|()| {
-            let own = subscription_bytes(request.subscribed_topic_names.iter().flatten().map(StrBytes::as_str));
+            let named = request.subscribed_topic_names.iter().flatten().chain(&request.subscribed_topic_regex);
+            let own = subscription_bytes(named.map(StrBytes::as_str));
             self.check_room_for(own, (&request.group_id, &request.member_id)).map_err(without_words)?;
             let mut beating = beating(&request, sender);
             if beating.member.is_empty() {
@@ -84,20 +85,21 @@ impl Groups {
         match beaten {
             Ok(beaten) => self.after_commit(turn, ask, |error| match error {
                 None => response(&beaten, topics.catalog.group_config(&request.group_id).heartbeat_interval),
-                Some(error) => {
-                    let mut refused = ConsumerGroupHeartbeatResponse::default();
-                    refused.error_code = error.code();
-                    refused
-                }
+                Some(error) => refused(error.code()),
             }),
             Err(refusal) => {
-                let mut refused = ConsumerGroupHeartbeatResponse::default();
-                refused.error_code = ask.refuse(turn, refusal.error);
+                let mut refused = refused(ask.refuse(turn, refusal.error));
                 refused.error_message = Some(refusal.message).filter(|why| !why.is_empty()).map(StrBytes::from);
                 ask.reply(&refused)
             }
         }
     }
+}
+
+pub(in crate::broker) fn refused(code: i16) -> ConsumerGroupHeartbeatResponse {
+    let mut response = ConsumerGroupHeartbeatResponse::default();
+    response.error_code = code;
+    response
 }
 
 /// What no coordinator need look at (`throwIfConsumerGroupHeartbeatRequestIsInvalid`).

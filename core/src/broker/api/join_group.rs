@@ -14,7 +14,7 @@
 //!
 //! Differs from Kafka
 //! - A group has 10,000 members at most, with those that were only told their id, and a coordinator as many groups;
-//!   beyond them it is GROUP_MAX_SIZE_REACHED (KAFKA-7610).
+//!   beyond them it is GROUP_MAX_SIZE_REACHED (KAFKA-7610). Those count for `group.max.size` too.
 //! - A member that asks again on another connection has its first request answered with REBALANCE_IN_PROGRESS; Kafka never
 //!   answers that.
 //! - Who joins as a static member with an id that it was told as a dynamic one is refused; there Kafka is at a loss.

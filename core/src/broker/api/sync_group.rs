@@ -16,6 +16,7 @@
 //!   says INCONSISTENT_GROUP_PROTOCOL unless that was the member's first.
 //! - A static member that is restarted before its SyncGroup owes that under its new id. Kafka waits for the old id, and then has
 //!   all join again.
+//! - Assignments count as metadata, of which this broker's members have 64 MiB together; beyond that it is GROUP_MAX_SIZE_REACHED.
 
 use std::sync::Arc;
 
@@ -49,7 +50,11 @@ impl Groups {
                 Err(ErrorCode::InconsistentGroupProtocol)
             }
             true => Err(ErrorCode::InvalidGroupId),
-            false => self.coordinator(topics, &request.group_id),
+            false => {
+                let given = request.assignments.iter().map(|given| given.assignment.len()).sum();
+                self.check_room_for(given, (&request.group_id, &request.member_id))
+                    .and_then(|()| self.coordinator(topics, &request.group_id))
+            }
         };
         let coordinator = match found {
             Ok(coordinator) => coordinator,

@@ -3,13 +3,15 @@
 
 use super::Released;
 use crate::{
-    broker::api::{Ask, CommitAnswers, Handled, join_group, sync_group},
+    broker::api::{Ask, CommitAnswers, Handled, consumer_group_heartbeat, join_group, sync_group},
     coordinator::{COMMIT_PATIENCE, Told},
+    error::ErrorCode,
     ids::{ConnectionId, RequestId},
     sorted::SortedMap,
     time::Instant,
     trace::{Event, event::WaitReason},
     turn::Turn,
+    wire::Api,
 };
 
 #[derive(Clone, Debug)]
@@ -62,6 +64,10 @@ impl CoordinatorWaits {
         let Some(Parked { ask, awaited }) = self.parked.remove(&request) else { return Released::new() };
         turn.note(Event::RequestReleased { request, expired: false });
         let handled = match (awaited, told) {
+            // It is too large for the log. Sent to another coordinator it would come again for ever, and each time upset a classic group.
+            (_, Told::Stored(Err(error @ ErrorCode::UnknownServerError))) if ask.api == Api::ConsumerGroupHeartbeat => {
+                ask.reply(&consumer_group_heartbeat::refused(ask.refuse(turn, error)))
+            }
             (Awaited::Commits { has_failed: true, answers, .. }, _) => Handled::Reply(answers.failed),
             (Awaited::Commits { answers, .. }, _) => Handled::Reply(answers.done),
             (Awaited::Members, told) => answer(turn, ask, told),

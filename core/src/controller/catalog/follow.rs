@@ -20,6 +20,8 @@ pub(super) struct Followed {
     image: Image,
     /// Offset after the last record that `image` has.
     end: Offset,
+    /// How often a topic came, grew or went.
+    topic_changes: u64,
     block: Block,
 }
 
@@ -55,6 +57,11 @@ impl Catalog {
     /// Offset after the last record that `image` has; 0 where there is none.
     pub fn image_end(&self) -> Offset {
         self.followed.as_ref().map_or(0, |followed| followed.end)
+    }
+
+    /// Another number whenever a topic has come, grown or gone.
+    pub fn topics_version(&self) -> u64 {
+        self.followed.as_ref().map_or(self.version, |followed| followed.topic_changes)
     }
 
     /// True once for each block that is wanted.
@@ -127,6 +134,12 @@ impl Catalog {
         }
         for topic in image.topics().iter() {
             self.follow_topic(image, before.topic(topic.id()), topic, &mut changes);
+        }
+        if let Some(followed) = &mut self.followed {
+            let is_one = |it: &Change| {
+                matches!(it, Change::TopicCreated(_) | Change::PartitionsAdded { .. } | Change::TopicDeleted(_))
+            };
+            followed.topic_changes += u64::from(changes.iter().any(is_one));
         }
         changes
     }

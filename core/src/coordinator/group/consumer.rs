@@ -15,6 +15,7 @@ mod heartbeat;
 mod leave;
 mod reconcile;
 mod sessions;
+mod subscribed;
 #[cfg(test)]
 mod tests;
 
@@ -35,7 +36,6 @@ pub(in crate::coordinator) use self::{
 use crate::{
     coordinator::{GroupId, MemberId},
     ids::*,
-    pattern::Pattern,
     record::internal::{OffsetsRecord, offsets::*},
     sorted::{SortedMap, SortedSet},
 };
@@ -62,8 +62,6 @@ pub enum Standing {
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct ConsumerMember {
     pub metadata: ConsumerGroupMemberMetadataValue,
-    /// What `metadata` says of topics that it does not name. `None` too where nobody can read it.
-    pub pattern: Option<Pattern>,
     /// Of the target that it has reached.
     pub epoch: i32,
     pub previous_epoch: i32,
@@ -94,11 +92,7 @@ impl ConsumerGroup {
                 (self.epoch, self.metadata_hash) = (value.epoch, value.metadata_hash);
             }
             OffsetsRecord::ConsumerGroupMemberMetadata { member, value, .. } => match value {
-                Some(value) => {
-                    let pattern = value.subscribed_topic_regex.as_deref().and_then(|text| self.pattern(text).ok());
-                    let member = self.members.entry(Arc::clone(member)).or_default();
-                    (member.metadata, member.pattern) = (value.clone(), pattern);
-                }
+                Some(value) => self.members.entry(Arc::clone(member)).or_default().metadata = value.clone(),
                 None => _ = self.members.remove(member),
             },
             OffsetsRecord::ConsumerGroupTargetAssignmentMetadata { value, .. } => {
@@ -128,15 +122,6 @@ impl ConsumerGroup {
         after
     }
 
-    /// One for all members that say the same.
-    ///
-    /// # Errors
-    /// What is wrong with the expression.
-    fn pattern(&self, text: &str) -> Result<Pattern, String> {
-        let mut known = self.members.values().filter_map(|member| member.pattern.as_ref());
-        known.find(|pattern| pattern.text() == text).cloned().map_or_else(|| Pattern::new(text), Ok)
-    }
-
     /// As Kafka's tools name it.
     pub fn state_name(&self) -> &'static str {
         let is_settled =
@@ -147,13 +132,6 @@ impl ConsumerGroup {
             Self { members, .. } if !members.values().all(is_settled) => "Reconciling",
             _ => "Stable",
         }
-    }
-
-    pub fn is_subscribed_to(&self, topic: &str) -> bool {
-        self.members.values().any(|member| {
-            member.metadata.subscribed_topic_names.iter().any(|name| **name == *topic)
-                || member.pattern.as_ref().is_some_and(|pattern| pattern.matches(topic))
-        })
     }
 
     /// The member that is this static instance.

@@ -290,9 +290,9 @@ fn what_members_say_is_bounded_though_they_choose_their_ids() {
     // P3
     let (mut stage, _) = Stage::mixed();
     let subscribed = subscription_bytes(["t"]);
-    let classic = stage.coordinator.protocol_bytes(("g", "same")) - subscribed;
+    let classic = stage.coordinator.metadata_bytes(("g", "same")) - subscribed;
     stage.joined("same", &[]);
-    let counted = [("g", "same"), ("h", "same")].map(|but| stage.coordinator.protocol_bytes(but));
+    let counted = [("g", "same"), ("h", "same")].map(|but| stage.coordinator.metadata_bytes(but));
     assert_eq!(counted, [subscribed + classic, subscribed + 2 * classic]);
     let (mut stage, _) = Stage::of_one();
     stage.ask_to_join(joining(7, "", &vec![0; 300_000]));
@@ -358,4 +358,13 @@ fn compaction_leaves_a_member_what_it_has_though_it_said_something_new_of_itself
         stage.settle(0);
     }
     assert_eq!(stage.compacted().coordinator.committed(), stage.coordinator.committed());
+}
+
+#[test]
+fn a_consumer_group_has_a_most_size_of_its_own() {
+    let (mut stage, _) = Stage::mixed();
+    (stage.coordinator.options.members_max, stage.coordinator.options.consumer_members_max) = (2, 3);
+    stage.beat(&beating("third", 0, &[])).unwrap();
+    stage.settle(0);
+    assert_eq!(stage.beat(&beating("fourth", 0, &[])).unwrap_err().error, ErrorCode::GroupMaxSizeReached);
 }

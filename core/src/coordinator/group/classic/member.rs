@@ -72,9 +72,9 @@ impl Member {
         !self.is_new && (self.joining.is_some() || self.syncing.is_some())
     }
 
-    /// Of its protocols.
-    pub fn protocol_bytes(&self) -> usize {
-        self.protocols.iter().map(|(name, metadata)| name.len() + metadata.len()).sum()
+    /// Of its protocols and its assignment.
+    pub fn metadata_bytes(&self) -> usize {
+        self.protocols.iter().map(|(name, metadata)| name.len() + metadata.len()).sum::<usize>() + self.assignment.len()
     }
 
     pub fn supports(&self, protocol: &str) -> bool {

@@ -61,7 +61,7 @@ fn take_over(draft: &mut Draft<'_>, classic: &Classic, topics: &dyn TopicView) -
     if !classic.has_consumers() {
         return Err("the group does not use the consumer embedded protocol");
     }
-    let bytes = classic.members().values().map(|member| member.protocol_bytes() + member.assignment.len());
+    let bytes = classic.members().values().map(Member::metadata_bytes);
     if bytes.sum::<usize>() > SAID_BYTES_MAX {
         return Err("the metadata of its members is too large");
     }

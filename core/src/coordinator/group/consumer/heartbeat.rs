@@ -1,18 +1,19 @@
 //! A member says who it is, what it wants and what it has, and is told what it is to have.
 
-use std::sync::Arc;
+use std::{cell::OnceCell, sync::Arc};
 
-use super::{AWAY, Assigned, ConsumerGroup, ConsumerMember, Standing, draft::Draft, reconcile::reconcile};
+use super::{
+    AWAY, Assigned, ConsumerGroup, ConsumerMember, Standing, draft::Draft, reconcile::reconcile, subscribed::Subscribed,
+};
 use crate::{
     coordinator::{
         GroupId, MemberId, Refusal, TopicView,
         group::assign::{ASSIGNORS, Subscriber, assign},
     },
     error::ErrorCode,
-    ids::*,
     pattern::Pattern,
     record::internal::{OffsetsRecord, offsets::ConsumerGroupMemberMetadataValue},
-    sorted::{SortedMap, SortedSet, sort},
+    sorted::{SortedMap, sort},
 };
 
 /// What a ConsumerGroupHeartbeat says. What is `None` is as it was.
@@ -59,8 +60,8 @@ pub(in crate::coordinator) fn heartbeat(
     find_member(id, &mut draft, beating)?;
     let before = draft.group.members.get(&beating.member).cloned().unwrap_or_default();
     let metadata = updated(&before.metadata, beating);
-    if let Some(text) = &metadata.subscribed_topic_regex
-        && let Err(why) = draft.group.pattern(text)
+    if let Some(text) = &beating.regex
+        && let Err(why) = Pattern::new(text)
     {
         let why = format!("SubscribedTopicRegex `{text}` is not a valid regular expression: {why}.");
         return Err(Refusal::new(ErrorCode::InvalidRegularExpression, why));
@@ -88,18 +89,21 @@ pub(super) fn advance(
         draft.set_metadata(member, metadata);
         has_changed |= preferred_assignor(&draft.group) != assignor;
     }
+    // Most heartbeats need not look at the topics, and none does twice.
+    let found = OnceCell::new();
+    let subscribed = |group: &ConsumerGroup| found.get_or_init(|| Subscribed::of(group, topics));
     if has_changed || has_news {
-        let hash = metadata_hash(&draft.group, topics);
+        let hash = subscribed(&draft.group).hash();
         if has_changed || hash != draft.group.metadata_hash {
             draft.raise_epoch(hash);
         }
     }
     if draft.group.epoch > draft.group.assignment_epoch {
-        set_targets(draft, topics);
+        set_targets(draft, subscribed(&draft.group));
     }
     let standing = draft.group.members.get(member).cloned().unwrap_or_default();
-    let resubscribed = (has_resubscribed && standing.standing == Standing::Revoking)
-        .then(|| read_by(&standing, &subscribed(&draft.group, topics)));
+    let resubscribed =
+        (has_resubscribed && standing.standing == Standing::Revoking).then(|| subscribed(&draft.group).by(&standing));
     let next = reconcile(&draft.group, (member, &standing), owned, resubscribed);
     if next != standing {
         draft.set_standing(member, &next);
@@ -201,50 +205,17 @@ fn updated(before: &ConsumerGroupMemberMetadataValue, beating: &Beating) -> Cons
     }
 }
 
-/// Of the topics that any member subscribes to: their ids, and how many partitions they have. Never 0, which stands for none.
-pub(super) fn metadata_hash(group: &ConsumerGroup, topics: &dyn TopicView) -> i64 {
-    let mut hash = 0xcbf2_9ce4_8422_2325_u64;
-    for (name, (id, partitions)) in subscribed(group, topics) {
-        for byte in name.bytes().chain(id.0).chain(partitions.to_be_bytes()) {
-            hash = (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3);
-        }
-    }
-    (hash | 1) as i64
-}
-
-/// Topics that any member subscribes to and that there are.
-fn subscribed(group: &ConsumerGroup, topics: &dyn TopicView) -> SortedMap<Arc<str>, (TopicId, i32)> {
-    let named = group.members.values().flat_map(|member| &member.metadata.subscribed_topic_names);
-    let named: SortedSet<&Arc<str>> = named.collect();
-    let there = named.into_iter().filter_map(|name| Some((Arc::clone(name), topics.topic(name)?)));
-    let mut there: SortedMap<Arc<str>, (TopicId, i32)> = there.collect();
-    // Each expression once: most members of a group say the same.
-    let patterns = group.members.values().filter_map(|member| member.pattern.as_ref());
-    let patterns: SortedMap<&str, &Pattern> = patterns.map(|pattern| (pattern.text(), pattern)).collect();
-    if !patterns.is_empty() {
-        let matching = topics.names().into_iter().filter(|name| patterns.values().any(|pattern| pattern.matches(name)));
-        there.extend(matching.filter_map(|name| Some((name.into(), topics.topic(name)?))));
-    }
-    there
-}
-
-fn read_by(member: &ConsumerMember, there: &SortedMap<Arc<str>, (TopicId, i32)>) -> SortedSet<TopicId> {
-    let named = member.metadata.subscribed_topic_names.iter().filter_map(|name| Some(there.get(name)?.0));
-    let matching = there.iter().filter(|(name, _)| member.pattern.as_ref().is_some_and(|it| it.matches(name)));
-    named.chain(matching.map(|(_, (topic, _))| *topic)).collect()
-}
-
 /// Says anew who is to have what (G4).
-fn set_targets(draft: &mut Draft<'_>, topics: &dyn TopicView) {
-    let there = subscribed(&draft.group, topics);
+fn set_targets(draft: &mut Draft<'_>, subscribed: &Subscribed) {
     let none = Assigned::new();
     let subscriber = |(id, member): (&MemberId, &ConsumerMember)| {
         let before = draft.group.targets.get(id).unwrap_or(&none).clone();
         let instance = member.metadata.instance_id.clone();
-        (Arc::clone(id), Subscriber { instance, topics: read_by(member, &there), before })
+        (Arc::clone(id), Subscriber { instance, topics: subscribed.by(member), before })
     };
     let subscribers: SortedMap<MemberId, Subscriber> = draft.group.members.iter().map(subscriber).collect();
-    let targets = assign(&preferred_assignor(&draft.group), &subscribers, &there.values().copied().collect());
+    let targets =
+        assign(&preferred_assignor(&draft.group), &subscribers, &subscribed.topics.values().copied().collect());
     for (member, target) in &targets {
         if draft.group.targets.get(member) != Some(target) {
             draft.set_target(member, target);

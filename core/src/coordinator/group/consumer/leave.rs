@@ -1,6 +1,6 @@
 //! Members go: they say so, are silent for too long, or do not give up what they are to.
 
-use super::{AWAY, Assigned, ConsumerGroup, ConsumerMember, draft::Draft, heartbeat::metadata_hash};
+use super::{AWAY, Assigned, ConsumerGroup, ConsumerMember, draft::Draft, subscribed::Subscribed};
 use crate::{
     coordinator::{GroupId, MemberId, Refusal, TopicView},
     error::ErrorCode,
@@ -58,7 +58,7 @@ pub(in crate::coordinator) fn remove(
 ) -> Vec<OffsetsRecord> {
     let mut draft = Draft::new(id, group);
     members.iter().for_each(|member| draft.remove_member(member));
-    let hash = metadata_hash(&draft.group, topics);
+    let hash = Subscribed::of(&draft.group, topics).hash();
     draft.raise_epoch(hash);
     if draft.group.members.is_empty() {
         draft.set_assignment_epoch();

@@ -198,9 +198,14 @@ fn an_expression_stands_for_the_topics_there_are() {
         Ok::<_, Refusal>(beaten.assignment.map(|assignment| assignment.len()))
     };
     assert_eq!(beat(&mut stage, "t.*"), Ok(Some(11)));
-    assert!(stage.group.is_subscribed_to("two") && stage.group.is_subscribed_to("three"));
+    let unread = |group: &ConsumerGroup| {
+        let mut topics = SortedSet::from_iter(["two", "three"]);
+        group.remove_subscribed(&mut topics);
+        topics
+    };
+    assert!(unread(&stage.group).is_empty());
     let refused = beat(&mut stage, "t(").unwrap_err();
     assert_eq!(refused.error, ErrorCode::InvalidRegularExpression);
     assert_eq!(beat(&mut stage, ""), Ok(Some(5)));
-    assert!(!stage.group.is_subscribed_to("two"));
+    assert!(unread(&stage.group).contains("two"));
 }
