@@ -97,7 +97,9 @@ impl Broker {
     fn ask_self(&mut self, turn: &mut Turn<'_>, errand: Errand) {
         let Some(letter) = errand.own_letter() else { return };
         let head = RequestHead::decode(letter.frame.clone(), Listener::Broker, limits::PLAIN_FRAME_BYTES_MAX as u32);
-        let Ok((RequestHead { api, version, correlation, client_id }, body)) = head else { return };
+        let Ok((RequestHead { api, version, correlation, client_id }, body)) = head else {
+            return self.own.heard.push((errand, Err(Lost::Unreadable)));
+        };
         let request = turn.next_request();
         let ask = Ask { request, connection: CONNECTION, listener: Listener::Broker, api, version, correlation };
         self.own.asked.insert(request, errand);

@@ -334,6 +334,7 @@ impl Topics {
                 removed.remove(turn, &mut self.dir);
             }
         }
+        self.dir.on_topic_deleted(&topic.name);
         self.deleted.push(topic.name.clone());
         turn.note(Event::TopicDeleted { topic: topic.id });
     }

@@ -29,6 +29,11 @@ pub type Transactions = Seats<TransactionCoordinator>;
 /// The first version of each API of transactions that knows PRODUCER_FENCED.
 const FENCED_FROM: i16 = 2;
 
+/// A WriteTxnMarkers ends with the transaction that brings it to about so many bytes. T8: one that is too large nobody would read.
+const MARKINGS_BYTES: usize = 1024 * 1024;
+/// What a partition takes in it beside its topic's name, at most.
+const PARTITION_BYTES: usize = 32;
+
 /// The error as an older client understands it.
 pub(super) fn of_old(version: i16, error: ErrorCode) -> ErrorCode {
     match error {
@@ -76,7 +81,11 @@ impl Transactions {
                 by_broker.entry(broker).or_default().push(marking);
             }
         }
-        by_broker.into_iter().map(|(broker, markings)| (broker, Errand::Mark(markings))).collect()
+        let mut errands = Vec::new();
+        for (broker, markings) in by_broker {
+            errands.extend(requests_of(markings).into_iter().map(|markings| (broker, Errand::Mark(markings))));
+        }
+        errands
     }
 
     /// What came of each; `None`: nobody knows.
@@ -95,6 +104,20 @@ impl Transactions {
     }
 }
 
+fn requests_of(markings: Vec<Marking>) -> Vec<Vec<Marking>> {
+    let (mut requests, mut request, mut bytes) = (Vec::new(), Vec::new(), 0);
+    for marking in markings {
+        if bytes >= MARKINGS_BYTES {
+            requests.push(std::mem::take(&mut request));
+            bytes = 0;
+        }
+        bytes += marking.partitions.iter().map(|(topic, _)| topic.len() + PARTITION_BYTES).sum::<usize>();
+        request.push(marking);
+    }
+    requests.push(request);
+    requests
+}
+
 impl Topics {
     fn whereabouts(&self, (topic, partition): &NamedPartition) -> Whereabouts {
         let found = self.catalog.topic_named(topic).filter(|found| (0..found.partitions).contains(partition));
@@ -108,5 +131,58 @@ impl Topics {
         let topic = self.catalog.topic_named(TransactionCoordinator::TOPIC)?;
         let partition = crate::coordinator::partition_of(id, topic.partitions);
         self.leader_of(TopicPartition { topic: topic.id, partition })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{
+        broker::tests::TestBroker,
+        effect::Outcome,
+        log::Origin,
+        record::{BatchBuilder, Compression, ProducerStamp, internal::TransactionMarker},
+    };
+
+    /// T3, of topics that do not flush.
+    #[test]
+    fn what_belongs_to_a_transaction_counts_once_storage_has_it() {
+        let mut broker = TestBroker::new();
+        let ids = ["plain", "moved", TransactionCoordinator::TOPIC]
+            .map(|name| TopicPartition { topic: broker.with_topic(name, 1, &[]), partition: 0 });
+        let append = |broker: &mut TestBroker| {
+            let stamp = ProducerStamp { producer_id: 7, producer_epoch: 0, base_sequence: 0, is_transactional: true };
+            for (id, stamp) in ids.into_iter().zip([None, Some(stamp), None]) {
+                broker.turn(|topics, turn| {
+                    let mut builder = BatchBuilder::new(Compression::None);
+                    builder.append(turn.now.wall, Some(b"key"), None, &[]);
+                    let (partition, batch) = (topics.partitions.get_mut(id).unwrap(), builder.finish(stamp));
+                    partition.append(turn, &mut topics.dir, RequestId(1), (batch, Origin::Coordinator)).unwrap();
+                });
+            }
+        };
+        let watermarks = |broker: &TestBroker| ids.map(|id| broker.topics.partitions.get(id).unwrap().high_watermark());
+        append(&mut broker);
+        assert_eq!(watermarks(&broker), [1, 0, 0]);
+        broker.commit();
+        assert_eq!(watermarks(&broker), [1, 1, 1]);
+        append(&mut broker);
+        broker.fail_commit(Outcome::Definite);
+        assert_eq!(
+            ids.map(|id| broker.topics.partitions.get(id).unwrap().log().first_pending_of_transaction()),
+            [None; 3]
+        );
+    }
+
+    #[test]
+    fn many_markers_travel_in_several_requests() {
+        let marking = Marking {
+            shard: (TopicPartition { topic: TopicId::ZERO, partition: 0 }, 0),
+            id: "pay".into(),
+            marker: TransactionMarker { producer_id: 7, producer_epoch: 0, coordinator_epoch: 0, is_committed: true },
+            is_bumped: false,
+            partitions: vec![("t".repeat(249).into(), 0); 1_500],
+        };
+        assert_eq!(Vec::from_iter(requests_of(vec![marking; 7]).iter().map(Vec::len)), [3, 3, 1]);
     }
 }

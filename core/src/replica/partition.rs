@@ -177,14 +177,15 @@ impl Partition {
         }
     }
 
-    /// Up to here storage has it for certain (in the flushing modes what counts; otherwise the log's end).
-    pub fn committed_end(&self) -> Offset {
-        if self.is_flushing() { self.log.committed_end() } else { self.log.log_end_offset() }
-    }
-
-    /// Whether an append counts only once it is committed to storage (`flush.messages=1`).
-    pub fn is_flushing(&self) -> bool {
-        self.config.flush_messages == 1
+    /// Up to here this replica counts as having it: what storage has where the topic flushes (`flush.messages=1`), else what is appended.
+    ///
+    /// T3: what belongs to a transaction always waits for storage, though for no sync. Its steps lie in several logs, and a kill would
+    /// leave a later one without an earlier (decision 35).
+    pub fn counted_end(&self) -> Offset {
+        match self.config.flush_messages {
+            1 => self.log.committed_end(),
+            _ => self.log.first_pending_of_transaction().unwrap_or(self.log.log_end_offset()),
+        }
     }
 
     /// The epoch that the log's first record was written in, or will be.
@@ -284,7 +285,7 @@ impl Partition {
     /// R5: moves the high watermark to what all that count have. A topic switched to flushing keeps what it has announced
     /// until the committed end has caught up.
     pub(super) fn advance(&mut self, turn: &mut Turn<'_>) -> bool {
-        let (own_end, log_end) = (self.committed_end(), self.log.log_end_offset());
+        let (own_end, log_end) = (self.counted_end(), self.log.log_end_offset());
         let to = match &self.role {
             Role::Alone => Some(own_end),
             Role::Leader(leader) => {

@@ -30,7 +30,7 @@
 //! - INVALID_RECORD for records that do not decompress, where Kafka mostly says UNKNOWN_SERVER_ERROR. Also for damage that Kafka
 //!   overlooks, such as a wrong sum of an LZ4 frame or bytes behind gzip. Some damage inside a block of zstd or LZ4 only Kafka finds.
 //! - OUT_OF_ORDER_SEQUENCE_NUMBER where a log's very first batch does not begin at sequence 0. Kafka 4.4 takes it, and then never
-//!   the batch that it has overtaken (KAFKA-15591, mended for 4.5).
+//!   the batch that it has overtaken (KAFKA-15591, mended for 4.5). It is taken where this broker has just seen a topic of that name deleted.
 //! - A transactional batch of an epoch that is yet to come leaves no trace. After one, Kafka may want the producer's next at sequence 0.
 //! - A refusal has words of its own, and has some where Kafka's has none. Of a request 10,000 wrong records are named at most.
 //! - acks=1 waits for a commit to storage in `wait/produce` where Kafka's thread would block.

@@ -80,7 +80,7 @@ impl ParkedProduce {
         let Self { ask, is_all, answer, awaited } = self;
         awaited.retain(|awaited| match topics.partition(awaited.id.topic, awaited.id.partition) {
             Ok(partition) => {
-                let reached = if *is_all { partition.high_watermark() } else { partition.committed_end() };
+                let reached = if *is_all { partition.high_watermark() } else { partition.counted_end() };
                 if reached >= awaited.end && *is_all && !partition.has_enough_in_sync() {
                     answer.set_failed(turn, *ask, awaited.place, ErrorCode::NotEnoughReplicasAfterAppend);
                 }

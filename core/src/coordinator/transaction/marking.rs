@@ -109,15 +109,19 @@ impl TransactionCoordinator {
         let Some(unmarked) = self.unmarked.get_mut(&marking.id).filter(|found| found.marker == marking.marker) else {
             return;
         };
+        let mut done: SortedSet<NamedPartition> = SortedSet::new();
+        for (partition, error) in marked.into_iter().flatten() {
+            // One that knows a later epoch of the producer has nothing open of this one.
+            if matches!(error, None | Some(ErrorCode::InvalidProducerEpoch)) {
+                done.insert(partition.clone());
+            }
+        }
         for partition in &marking.partitions {
-            let told = marked.and_then(|marked| marked.iter().find(|(of, _)| of == partition));
-            match told.map(|(_, error)| *error) {
-                // One that knows a later epoch of the producer has nothing open of this one.
-                Some(None | Some(ErrorCode::InvalidProducerEpoch)) => _ = unmarked.partitions.remove(partition),
-                _ => {
-                    unmarked.partitions.insert(partition.clone(), false);
-                    unmarked.rests_until = now.monotonic + REST;
-                }
+            if done.contains(partition) {
+                unmarked.partitions.remove(partition);
+            } else {
+                unmarked.partitions.insert(partition.clone(), false);
+                unmarked.rests_until = now.monotonic + REST;
             }
         }
         if unmarked.partitions.is_empty() {

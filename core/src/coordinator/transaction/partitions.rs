@@ -1,6 +1,6 @@
 //! Which partitions a transaction has: those that its producer, or a leader in its name, has added.
 
-use super::{NamedPartition, Status, Transaction, TransactionCoordinator, TransactionalId};
+use super::{NamedPartition, Status, Transaction, TransactionCoordinator, TransactionalId, init::EPOCH_MAX};
 use crate::{error::ErrorCode, ids::*, time::Now};
 
 /// Who adds partitions.
@@ -74,8 +74,8 @@ impl TransactionCoordinator {
 
 impl Transaction {
     /// # Errors
-    /// `ProducerFenced` of any other epoch (T4).
+    /// `ProducerFenced` of any other epoch (T4), and of the one that is for fencing alone (T10).
     fn in_epoch(&self, epoch: ProducerEpoch) -> Result<&Self, ErrorCode> {
-        if self.epoch == epoch { Ok(self) } else { Err(ErrorCode::ProducerFenced) }
+        if self.epoch == epoch && epoch <= EPOCH_MAX { Ok(self) } else { Err(ErrorCode::ProducerFenced) }
     }
 }

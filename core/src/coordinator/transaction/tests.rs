@@ -246,6 +246,7 @@ fn who_is_fenced_in_the_last_epoch_goes_on_with_another_id() {
     bench.add((7, last), "a").unwrap();
     bench.pass(71_000);
     assert_eq!(bench.mark(), [(last + 1, false)]);
+    assert_eq!(bench.add((7, last + 1), "a"), Err(ErrorCode::ProducerFenced));
     assert_eq!(bench.end((7, last), false, true), Err(ErrorCode::ProducerFenced));
     assert_eq!(bench.init(Some((7, last))), Err(ErrorCode::ProducerFenced));
     assert_eq!(bench.init(None), Ok((501, 0)));

@@ -224,7 +224,7 @@ impl Broker {
             log.start = log.start.max(partition.log().log_start_offset());
             log.end_durable = log.end_durable.max(self.dir.durable_end(partition.id()));
             log.start_durable = log.start_durable.max(self.dir.durable_log_start(partition.id()));
-            if partition.is_flushing() {
+            if partition.config().flush_messages == 1 {
                 log.end_durable = log.end_durable.max(partition.high_watermark());
             }
         }
