@@ -169,10 +169,12 @@ fn a_data_directory_is_for_the_quorum_that_it_was_made_with() {
     let id = |dir: &Path| id(dir).lines().find(|line| line.starts_with("cluster.id")).unwrap().to_owned();
     start(on(several.path(), "--brokers 3 --voters 2")).stop();
     assert_eq!(id(&several.path().join("broker-3")), id(&one.path().join("aside")));
-    for voter in ["broker-1", "broker-2"] {
-        std::fs::remove_dir_all(several.path().join(voter)).unwrap();
+    // One is gone, and one has begun anew and fetched nothing yet.
+    std::fs::create_dir(several.path().join("broker-3/orders-0")).unwrap();
+    for lost in ["broker-1", "broker-2/__cluster_metadata-0"] {
+        std::fs::remove_dir_all(several.path().join(lost)).unwrap();
     }
-    refuse(on(several.path(), "--brokers 3 --voters 2"), "most voters have no log dir (1, 2)");
+    refuse(on(several.path(), "--brokers 3 --voters 2"), "are lost or damaged (1, 2)");
 
     let one = one.path().join("alone");
     start(on(&one, "--brokers 1")).stop();
@@ -192,7 +194,7 @@ fn the_only_voter_is_not_started_again_without_its_log_dir() {
     std::fs::rename(dir.path().join("broker-1"), dir.path().join("broker-1.old")).unwrap();
     program.say("start 1");
     let said = BufReader::new(program.stderr().unwrap()).lines().next().unwrap().unwrap();
-    assert!(said.contains("most voters have no log dir (1)"), "{said}");
+    assert!(said.contains("are lost or damaged (1)"), "{said}");
     assert!(!dir.path().join("broker-1").exists());
 }
 

@@ -9,7 +9,7 @@ use ottla_core::{
     ids::{BrokerId, DirectoryId, LeaderEpoch, Offset},
     log::{
         MetaProperties,
-        layout::{META_PROPERTIES, METADATA_TOPIC, partition_dir},
+        layout::{META_PROPERTIES, METADATA_TOPIC, parse_partition_dir, partition_dir},
     },
     quorum::{ReplicaKey, Voters},
     record::{Batch, internal::ControlRecord},
@@ -28,19 +28,25 @@ impl FoundVoters {
     /// # Errors
     /// In words, where most voters have lost their log dirs and somebody has not.
     pub fn read(data: &Path, first: &[BrokerId]) -> Result<Self, String> {
-        let log_dirs: Vec<(ReplicaKey, PathBuf)> = entries(data).filter_map(|dir| Some((key_of(&dir)?, dir))).collect();
+        let log_dirs: Vec<FoundDir> = entries(data).filter_map(|dir| FoundDir::read(&dir)).collect();
         // None before a leader is elected, which a first start that was killed may not have come to.
-        let latest = log_dirs.iter().filter_map(|(_, dir)| FoundLog::read(dir)).max_by_key(|log| log.end);
-        let (has_begun, named) = (latest.is_some(), latest.and_then(|log| log.voters));
+        let latest = log_dirs.iter().filter_map(|dir| dir.log.as_ref()).max_by_key(|log| log.end);
+        let (has_begun, named) = (latest.is_some(), latest.and_then(|log| log.voters.clone()));
         let in_any_dir = || Voters::new(first.iter().map(|&id| ReplicaKey { id, directory: DirectoryId::ZERO }));
         let (are_named, current) = (named.is_some(), named.unwrap_or_else(in_any_dir));
-        let has_dir = |id: &BrokerId| log_dirs.iter().any(|(key, _)| key.id == *id && current.contains(*key));
-        let (intact, lost): (Vec<BrokerId>, Vec<BrokerId>) = current.ids().partition(has_dir);
+        let voting = || log_dirs.iter().filter(|dir| current.contains(dir.key));
+        // Most voters had a metadata log when a topic was made. A new disk that has fetched none yet is as good as none.
+        let has_topics = log_dirs.iter().any(|dir| dir.has_topics);
+        let is_lost = |id: &BrokerId| !voting().any(|dir| dir.key.id == *id && (dir.log.is_some() || !has_topics));
+        let lost = Vec::from_iter(current.ids().filter(is_lost));
         if has_begun && lost.len() >= current.majority() {
             let lost = Vec::from_iter(lost.iter().map(BrokerId::to_string)).join(", ");
-            return Err(format!("most voters have no log dir ({lost}), and the others' logs would be removed"));
+            return Err(format!(
+                "most voters' log dirs are lost or damaged ({lost}), and the others' logs would be removed"
+            ));
         }
-        Ok(Self { first: first.to_vec(), current, intact: are_named.then_some(intact) })
+        let intact = are_named.then(|| voting().map(|dir| dir.key.id).collect());
+        Ok(Self { first: first.to_vec(), current, intact })
     }
 
     /// Those that a node goes by until its own log names some. One on a new disk observes: by the first ones it might elect itself.
@@ -49,6 +55,27 @@ impl FoundVoters {
             Some(intact) if !intact.contains(&node) => self.current.ids().filter(|id| *id != node).collect(),
             _ => self.first.clone(),
         }
+    }
+}
+
+struct FoundDir {
+    key: ReplicaKey,
+    log: Option<FoundLog>,
+    has_topics: bool,
+}
+
+impl FoundDir {
+    /// `None` too of a log dir that was moved aside, as `broker-1.old`.
+    fn read(path: &Path) -> Option<Self> {
+        let MetaProperties { node, directory, .. } =
+            MetaProperties::parse(&fs::read(path.join(META_PROPERTIES)).ok()?)?;
+        let is_in_place = [true, false].into_iter().any(|is_broker| path.ends_with(log_dir_name(node.0, is_broker)));
+        let is_of_topic = |dir: PathBuf| Some(parse_partition_dir(dir.file_name()?.to_str()?)?.0 != METADATA_TOPIC);
+        is_in_place.then(|| Self {
+            key: ReplicaKey { id: node, directory },
+            log: FoundLog::read(path),
+            has_topics: entries(path).any(|dir| is_of_topic(dir) == Some(true)),
+        })
     }
 }
 
@@ -80,13 +107,6 @@ fn named_in(batch: &Batch) -> Option<Voters> {
         let ControlRecord::Voters(named) = record else { return None };
         Some(Voters::new(named.voters.iter().map(|it| ReplicaKey { id: it.voter, directory: it.directory })))
     })
-}
-
-/// `None` too of a log dir that was moved aside, as `broker-1.old`.
-fn key_of(log_dir: &Path) -> Option<ReplicaKey> {
-    let MetaProperties { node, directory, .. } = MetaProperties::parse(&fs::read(log_dir.join(META_PROPERTIES)).ok()?)?;
-    let is_in_place = [true, false].into_iter().any(|is_broker| log_dir.ends_with(log_dir_name(node.0, is_broker)));
-    is_in_place.then_some(ReplicaKey { id: node, directory })
 }
 
 pub(super) fn log_dir_name(id: i32, is_broker: bool) -> String {
