@@ -10,6 +10,8 @@ use regex_lite::{Regex, RegexBuilder};
 const BYTES_MAX: usize = 1 << 16;
 const DEPTH_MAX: u32 = 50;
 const GROUPS_MAX: usize = 200;
+/// P2: what compiles to little may still be long to read, and it is read with each change of a group.
+const TEXT_BYTES_MAX: usize = 2_048;
 
 /// P3: a broker keeps none beyond a turn. The library has room for each group in each state, which may be megabytes.
 #[derive(Clone, Debug)]
@@ -24,8 +26,8 @@ impl Pattern {
             built.map_err(|why| why.to_string())
         };
         // By itself first: within brackets of ours `a)|(b` would do. The whole match counts as a group.
-        if build(text)?.captures_len() > GROUPS_MAX + 1 {
-            return Err("too many groups".to_owned());
+        if text.len() > TEXT_BYTES_MAX || build(text)?.captures_len() > GROUPS_MAX + 1 {
+            return Err("it is too long, or has too many groups".to_owned());
         }
         build(&["^(?:", text, ")$"].concat()).map(Self)
     }
@@ -58,7 +60,17 @@ mod tests {
 
     #[test]
     fn what_is_no_expression_is_refused() {
-        for text in ["(", "a)|(b", "[", "*", "a{2,1}", "a{1000}{1000}", &"(".repeat(1000), &"()".repeat(201)] {
+        for text in [
+            "(",
+            "a)|(b",
+            "[",
+            "*",
+            "a{2,1}",
+            "a{1000}{1000}",
+            &"(".repeat(1000),
+            &"()".repeat(201),
+            &"(?:)".repeat(513),
+        ] {
             assert!(Pattern::new(text).is_err(), "{text}");
         }
     }

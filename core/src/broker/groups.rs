@@ -17,7 +17,7 @@ use crate::{
 /// Of the protocols, assignments and subscriptions of all members at this broker, which are kept long after their connections have ended (P3).
 const METADATA_BYTES_MAX: usize = 64 * 1024 * 1024;
 /// So much a member may always have: nobody counts for it, and those that have much cannot lock it out.
-const METADATA_BYTES_FREE: usize = 4 * 1024;
+pub(super) const METADATA_BYTES_FREE: usize = 4 * 1024;
 
 /// The coordinators of groups that this broker is.
 pub type Groups = Seats<Coordinator>;

@@ -26,7 +26,10 @@ use kafka_wire_core::StrBytes;
 
 use super::{Ask, Handled};
 use crate::{
-    broker::{Topics, groups::Groups},
+    broker::{
+        Topics,
+        groups::{Groups, METADATA_BYTES_FREE},
+    },
     coordinator::{Synced, group::classic::Syncing},
     error::ErrorCode,
     turn::Turn,
@@ -51,7 +54,8 @@ impl Groups {
             }
             true => Err(ErrorCode::InvalidGroupId),
             false => {
-                let given = request.assignments.iter().map(|given| given.assignment.len()).sum();
+                let given = request.assignments.iter().map(|given| given.assignment.len());
+                let given = given.filter(|bytes| *bytes > METADATA_BYTES_FREE).sum();
                 self.check_room_for(given, (&request.group_id, &request.member_id))
                     .and_then(|()| self.coordinator(topics, &request.group_id))
             }
