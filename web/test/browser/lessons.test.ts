@@ -169,6 +169,26 @@ test('who is back before a link has opened goes on with the lesson', async () =>
   expect(await tab.text('.lab-state')).not.toContain('Seed 7');
 });
 
+test('a lesson that is asked for again while it opens is taken in the newest world', async () => {
+  await open(1, 'en');
+  await tab.has('#lesson-do:not(:disabled)');
+  await tab.look(
+    `const { open } = ottla.Lab;
+     globalThis.held = [];
+     ottla.Lab.open = text => new Promise(opened => held.push(async () => opened(await open(text))));`,
+  );
+  await tab.click('.place a');
+  await tab.click('.lessons a');
+  await tab.until('one world on its way', 'return held.length === 1');
+  await tab.look('history.back()');
+  await tab.until('the list', `return location.hash === '#lessons'`);
+  await tab.look('history.forward()');
+  await tab.until('another', 'return held.length === 2');
+  await tab.look('for (const letGo of held) await letGo()');
+  await tab.click('#lesson-do');
+  await tab.has('.steps > [data-done]');
+});
+
 test.each([
   ['a command', '#member-2 .danger'],
   ['a fork', '#fork'],

@@ -68,8 +68,11 @@ export class Lessons extends Changing {
     const lesson = LESSONS[number - 1];
     if (!lesson) return;
     this.#leave(number);
+    const before = this.lab.current;
     await this.lab.replace(lesson.world);
     const { current: branch, text } = this.lab;
+    // Called off, or failed: the world that is still there may have the same text, from when the lesson was last taken.
+    if (branch === before) return;
     if (!branch || text !== lesson.world || this.#number !== number || this.course) return;
     this.course = new Course(lesson, number, branch, () => finishLesson(number));
     this.changed();
