@@ -147,8 +147,9 @@ export class OttlaPlayground extends LitElement {
       this.#lab.session.watch(() => this.#onLabChanged());
       this.requestUpdate();
     }
+    const isWanted = () => this.#home === home;
     if (home === 'lab') await this.#lab.session.openAddress(hash);
-    else await this.#lab.openLessons(hash, () => this.#onLabChanged());
+    else await this.#lab.openLessons(hash, () => this.#onLabChanged(), isWanted);
   }
 
   #onSessionChanged(): void {

@@ -189,6 +189,17 @@ test('a lesson that is asked for again while it opens is taken in the newest wor
   await tab.has('.steps > [data-done]');
 });
 
+test('who is back in the Lab before the lessons are loaded keeps its world', async () => {
+  const link = await writeLink('ottla 1\nseed 7\n');
+  await tab.open(`${site.origin}/${link}`);
+  await tab.has('#now');
+  await tab.look(`location.hash = '#lesson/3'; location.hash = of`, link);
+  await tab.until('the lessons', `return performance.getEntries().some(({ name }) => name.includes('/lessons-'))`);
+  await tab.click('#transport-step');
+  await tab.has('.open[aria-busy=false]');
+  expect(await tab.look('return location.hash')).toBe(link);
+});
+
 test.each([
   ['a command', '#member-2 .danger'],
   ['a fork', '#fork'],

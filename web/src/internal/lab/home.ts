@@ -32,8 +32,10 @@ export class LabHome {
   }
 
   /** Calls `watcher` when the lessons change, which are loaded with the first address that names them. */
-  async openLessons(hash: string, watcher: () => void): Promise<void> {
+  async openLessons(hash: string, watcher: () => void, isWanted: () => boolean): Promise<void> {
     const { Lessons, lessonStyles } = await import('../lesson/lessons.js');
+    // Who did not wait for them may be back in the Lab, whose world a lesson would take.
+    if (!isWanted()) return;
     const isFirst = this.lessons === undefined;
     this.lessons ??= new Lessons(this.session);
     const opened = this.lessons.openAddress(hash);
