@@ -36,6 +36,8 @@ export class OttlaPlayground extends LitElement {
   #lab: LabHome | undefined;
   /** Why neither it nor the lessons can be shown. */
   #labFailure: Failure | undefined;
+  /** Addresses that the Lab or the lessons are on their way to: whoever went there has made the step already. */
+  #following = 0;
   #ready!: (session: Session) => void;
   /** Kept once a broker has answered. */
   readonly ready: Promise<RunningCluster> = new Promise<Session>(ready => (this.#ready = ready)).then(
@@ -130,12 +132,14 @@ export class OttlaPlayground extends LitElement {
 
   async #showLab(home: 'lab' | 'lessons', hash: string): Promise<void> {
     this.#labFailure = undefined;
+    this.#following++;
     try {
       await this.#openLab(home, hash);
     } catch (error) {
       this.#labFailure = failureOf(error);
       this.requestUpdate();
     }
+    this.#following--;
   }
 
   async #openLab(home: 'lab' | 'lessons', hash: string): Promise<void> {
@@ -170,7 +174,8 @@ export class OttlaPlayground extends LitElement {
     // While a world is opening, the Lab's address is still that of the one before.
     if (address === this.#labAddress || this.#lab?.session.isOpening) return;
     this.#labAddress = address;
-    this.#tellAddress(true);
+    // A link that could not be opened stays, to be mended or tried again.
+    if (this.#following === 0 || !this.#lab?.session.failure) this.#tellAddress(this.#following === 0);
   }
 
   /** `isStep`: one may want to go back to the address before. Else this one takes its place. */

@@ -200,6 +200,29 @@ test('who is back in the Lab before the lessons are loaded keeps its world', asy
   expect(await tab.look('return location.hash')).toBe(link);
 });
 
+test('going back from a lesson to the Lab leaves the way forward', async () => {
+  await tab.open(`${site.origin}/#lab`);
+  await tab.click('.homes a[href="#lessons"]');
+  await tab.click('.lessons a');
+  await tab.has('#lesson-do:not(:disabled)');
+  const length = await tab.look('return history.length');
+  await tab.look('history.go(-2)');
+  await tab.until('the address of the world', `return location.hash.startsWith('#s=')`);
+  expect(await tab.look('return history.length')).toBe(length);
+  await tab.look('history.go(2)');
+  await tab.has('#lesson-do');
+});
+
+test('from a damaged link one step leads back to the lessons', async () => {
+  await tab.open(`${site.origin}/#lessons`);
+  await tab.has('.lessons');
+  await tab.look(`location.hash = '#s=1.broken'`);
+  await tab.has('#open-failure');
+  expect(await tab.look('return location.hash')).toBe('#s=1.broken');
+  await tab.look('history.back()');
+  await tab.has('.lessons');
+});
+
 test.each([
   ['a command', '#member-2 .danger'],
   ['a fork', '#fork'],
