@@ -223,6 +223,16 @@ test('from a damaged link one step leads back to the lessons', async () => {
   await tab.has('.lessons');
 });
 
+test('time stands still behind the list', async () => {
+  await open(1, 'en');
+  await tab.has('#lesson-do:not(:disabled)');
+  await tab.click('#transport-play');
+  await tab.has('.lab-state[data-tone=playing]');
+  await tab.click('.place a');
+  await tab.has('.lessons');
+  expect(await tab.text('.lab-state')).not.toContain('Playing');
+});
+
 test.each([
   ['a command', '#member-2 .danger'],
   ['a fork', '#fork'],

@@ -81,6 +81,8 @@ export class Lessons extends Changing {
 
   /** Nothing but the list. */
   leave(): void {
+    // The list has nothing to stop time with.
+    void this.lab.current?.pause();
     this.#leave(undefined);
   }
 
