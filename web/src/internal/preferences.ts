@@ -61,14 +61,12 @@ export function keep(key: string, value: string): void {
   }
 }
 
-let finished: ReadonlySet<number> | undefined;
-
-/** Numbers of the guided lessons that somebody came through. */
+/** Numbers of the guided lessons that somebody came through. Read each time: other tabs add to them. */
 export function finishedLessons(): ReadonlySet<number> {
-  return (finished ??= new Set((load(LESSONS_KEY) ?? '').split(' ').filter(Boolean).map(Number)));
+  return new Set((load(LESSONS_KEY) ?? '').split(' ').filter(Boolean).map(Number));
 }
 
 export function finishLesson(number: number): void {
-  finished = new Set([...finishedLessons(), number]);
+  const finished = new Set([...finishedLessons(), number]);
   keep(LESSONS_KEY, [...finished].sort((a, b) => a - b).join(' '));
 }

@@ -1,5 +1,5 @@
 import { afterEach, expect, test, vi } from 'vitest';
-import { keep, load } from '../../src/internal/preferences.js';
+import { finishedLessons, finishLesson, keep, load } from '../../src/internal/preferences.js';
 
 afterEach(() => void vi.unstubAllGlobals());
 
@@ -14,4 +14,13 @@ test('what storage does not take lasts for the page', () => {
   expect(load('code')).toBe('new');
   keep('code', 'newer');
   expect(load('code')).toBe('newer');
+});
+
+test('a lesson that was finished in another tab stays finished', () => {
+  const stored = new Map<string, string>();
+  vi.stubGlobal('localStorage', { getItem: stored.get.bind(stored), setItem: stored.set.bind(stored) });
+  finishLesson(1);
+  stored.set('ottla.lessons', '1 2');
+  finishLesson(3);
+  expect([...finishedLessons()]).toEqual([1, 2, 3]);
 });
