@@ -39,6 +39,14 @@ test('a step is one input, and back is the moment of the event before', async ()
   expect(branch.events).toEqual([]);
 });
 
+test('back from a moment whose events fill the list is just before it, not the beginning', async () => {
+  const { branch } = await opened();
+  await branch.seek(12 * SECOND);
+  branch.events = Array(EVENTS_SHOWN).fill({ ...branch.events[0], at: 12 * SECOND });
+  await branch.stepBack();
+  expect(branch.state.now).toBe(12 * SECOND - 1);
+});
+
 test('a seek there and back ends in the same', async () => {
   const { branch } = await opened();
   await branch.seek(12 * SECOND);

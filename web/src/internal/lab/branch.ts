@@ -146,7 +146,9 @@ export class Branch extends Changing {
   /** To the moment of the event before. */
   stepBack(): Promise<Stop> {
     const before = this.events.findLast(({ at }) => at < this.state.now);
-    return this.seek(before?.at ?? 0);
+    // One moment's events can fill the list, and hide those before.
+    const otherwise = this.events.length < EVENTS_SHOWN ? 0 : Math.max(0, this.state.now - 1);
+    return this.seek(before?.at ?? otherwise);
   }
 
   seek(at: number): Promise<Stop> {
