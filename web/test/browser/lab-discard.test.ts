@@ -62,6 +62,16 @@ test.each([
   expect(tab.errors).toEqual([]);
 });
 
+test('a text that is being written is there after a look at another home', async () => {
+  await tab.click('#writing summary');
+  await tab.fill('#writing textarea', OTHER);
+  await tab.click('.homes a[href="#lessons"]');
+  await tab.has('.lessons');
+  await tab.look('history.back()');
+  await tab.has('#writing');
+  expect(await tab.look(`return root.querySelector('#writing textarea').value`)).toBe(OTHER);
+});
+
 test('the question can be read on a phone, light and dark', async () => {
   await tab.driver.resize(360, 780);
   await typeSeed();

@@ -36,6 +36,8 @@ export class LabSession extends Changing {
   current: Branch | undefined;
   /** What was opened. */
   text: string | undefined;
+  /** What was being written when the Lab was left. */
+  draft: string | undefined;
   /** The hash that leads back here. */
   address = OWN_ADDRESS;
   /** Neither the address nor the tab holds the text. */

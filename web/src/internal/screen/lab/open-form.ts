@@ -22,6 +22,7 @@ export class OpenForm extends LabScreen {
 
   override disconnectedCallback(): void {
     super.disconnectedCallback();
+    if (this.hasUpdated) this.lab.draft = this.querySelector('textarea')!.value;
     window.removeEventListener('dragover', this.#onDragOver);
     window.removeEventListener('drop', this.#onDrop);
   }
@@ -81,7 +82,7 @@ export class OpenForm extends LabScreen {
             autocomplete="off"
             autocapitalize="off"
             spellcheck="false"
-          >${EXAMPLE}</textarea>
+          >${this.lab.draft ?? EXAMPLE}</textarea>
         </label>
         <p class="buttons"><button>${text('open.run')}</button></p>
       </form>
