@@ -11,6 +11,7 @@
 /** Each file, relative to this script, with the digest of its bytes. The page comes last: once it is kept, all that it needs is. */
 declare const __FILES__: [file: string, integrity: string][];
 declare const registration: { scope: string };
+declare const clients: { claim(): Promise<void> };
 
 type Extendable = Event & { waitUntil(what: Promise<unknown>): void };
 type Fetching = Extendable & { request: Request; respondWith(answer: Promise<Response>): void };
@@ -47,7 +48,8 @@ async function answer(request: Request, address: string): Promise<Response> {
 }
 
 addEventListener('install', event => (event as Extendable).waitUntil(keepAll()));
-addEventListener('activate', event => (event as Extendable).waitUntil(dropOld()));
+// The page of a first visit was opened without this worker, and has most of its files still to load.
+addEventListener('activate', event => (event as Extendable).waitUntil(Promise.all([clients.claim(), dropOld()])));
 addEventListener('fetch', event => {
   const fetching = event as Fetching;
   const { method, url } = fetching.request;

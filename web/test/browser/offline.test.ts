@@ -45,6 +45,16 @@ describe.each(BROWSERS)('in %s', { timeout: 4 * PATIENCE }, (_, startBrowser) =>
     await tab.has('main h2');
   });
 
+  test('the first visit goes on without its host', async () => {
+    const server = await serve(PAGE);
+    await tab.open(`${server.origin}/#lab`);
+    await kept(tab);
+    await server.close();
+    await tab.click('.homes a[href="#lessons"]');
+    await tab.has('.lessons, .failure');
+    expect(await tab.look(`return root.querySelector('.failure')?.innerText ?? ''`)).toBe('');
+  });
+
   test('a newer page is shown at once and kept, and an open one has its files until it is left', async () => {
     const root = mkdtempSync(join(tmpdir(), 'ottla-builds-'));
     const page = join(root, 'some', 'where');
