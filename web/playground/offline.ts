@@ -40,9 +40,12 @@ async function dropOld(): Promise<void> {
   for (const request of await kept.keys()) if (!files.has(request.url)) await kept.delete(request);
 }
 
+/** Many hosts send their front page, as if all were well, for a file that they lack. */
+const isAsset = ({ ok, headers }: Response) => ok && !headers.get('content-type')?.startsWith('text/html');
+
 async function answer(request: Request, address: string): Promise<Response> {
   const answered = await fetch(request).catch(() => undefined);
-  if (answered && (answered.ok || !address.startsWith(ASSETS))) return answered;
+  if (answered && (isAsset(answered) || !address.startsWith(ASSETS))) return answered;
   const kept = await caches.open(KEPT);
   return (await kept.match(address, { ignoreVary: true })) ?? answered ?? Response.error();
 }

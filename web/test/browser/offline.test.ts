@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto';
 import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { afterEach, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
 import { BROWSERS } from './drive/browsers.js';
 import { PAGE } from './drive/built.js';
 import type { Browser } from './drive/chromium.js';
@@ -53,6 +53,17 @@ describe.each(BROWSERS)('in %s', { timeout: 4 * PATIENCE }, (_, startBrowser) =>
     await tab.click('.homes a[href="#lessons"]');
     await tab.has('.lessons, .failure');
     expect(await tab.look(`return root.querySelector('.failure')?.innerText ?? ''`)).toBe('');
+  });
+
+  test('a page that a host sends in place of a file that it lacks is not taken for the file', async () => {
+    const server = await serve(PAGE);
+    onTestFinished(() => server.close());
+    await tab.open(`${server.origin}/#lab`);
+    await kept(tab);
+    server.answerBy((_, response) => response.writeHead(200, { 'content-type': 'text/html' }).end('<p>'));
+    await tab.click('.homes a[href="#lessons"]');
+    await tab.has('.lessons, .failure');
+    expect(await tab.text()).not.toContain('could not be loaded');
   });
 
   test('a newer page is shown at once and kept, and an open one has its files until it is left', async () => {

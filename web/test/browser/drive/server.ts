@@ -1,7 +1,7 @@
 /** A static host as plain as any: files, their types, and the security header a careful host would send. */
 
 import { readFileSync, statSync } from 'node:fs';
-import { createServer, type Server } from 'node:http';
+import { createServer, type RequestListener, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { basename, extname, join, normalize, sep } from 'node:path';
 import { text } from 'node:stream/consumers';
@@ -40,6 +40,8 @@ export interface StaticServer {
   origin: string;
   /** Whatever broke the security policy, in the page or in a Worker, as the browser tells it. */
   reports: string[];
+  /** From now on that is what becomes of every request. */
+  answerBy(answer: RequestListener): void;
   close(): Promise<void>;
 }
 
@@ -81,7 +83,12 @@ export async function serve(
     // In one piece: a stream goes to another thread and back for every 64 KiB.
     else response.end(readFileSync(file));
   });
-  return { origin: `http://127.0.0.1:${await listen(server)}`, reports, close: () => close(server) };
+  return {
+    origin: `http://127.0.0.1:${await listen(server)}`,
+    reports,
+    answerBy: answer => void server.removeAllListeners('request').on('request', answer),
+    close: () => close(server),
+  };
 }
 
 const usedPorts = new Set<number>();
