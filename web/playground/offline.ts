@@ -1,7 +1,7 @@
 /**
  * The page without a network: a service worker that keeps every built file. It is a script of its own beside the page.
  *
- * What the host answers always counts: who is online sees the newest page, under the headers of today. What is kept is for
+ * What the host answers in time counts: who is online sees the newest page, under the headers of today. What is kept is for
  * when no answer comes, and for a page that is still open when its host has another build: that one lacks the old files.
  *
  * A file is only kept if it is, byte for byte, the one that was built, so what is kept fits together. The build writes in here
@@ -24,6 +24,10 @@ const addressOf = (url: string) =>
 const files = new Map(__FILES__.map(([file, integrity]) => [addressOf(file), integrity]));
 /** Files whose names change with what is in them. */
 const ASSETS = addressOf('./assets/');
+/** For the beginning of an answer. On a network that loses everything, the browser itself waits for minutes. */
+const PATIENCE_MS = 5_000;
+/** The host was waited for in vain: not again for each file of the page. */
+let isSilent = false;
 
 async function keepAll(): Promise<void> {
   const kept = await caches.open(KEPT);
@@ -43,11 +47,16 @@ async function dropOld(): Promise<void> {
 /** Many hosts send their front page, as if all were well, for a file that they lack. */
 const isAsset = ({ ok, headers }: Response) => ok && !headers.get('content-type')?.startsWith('text/html');
 
+const keptAt = (address: string) => caches.match(address, { cacheName: KEPT, ignoreVary: true }).catch(() => undefined);
+
 async function answer(request: Request, address: string): Promise<Response> {
-  const answered = await fetch(request).catch(() => undefined);
+  const atOnce = isSilent && request.mode !== 'navigate' && (await keptAt(address));
+  if (atOnce) return atOnce;
+  const asked = fetch(request).catch(() => undefined);
+  const answered = await Promise.race([asked, new Promise<null>(late => setTimeout(late, PATIENCE_MS, null))]);
+  isSilent = answered === null;
   if (answered && (isAsset(answered) || !address.startsWith(ASSETS))) return answered;
-  const kept = await caches.open(KEPT);
-  return (await kept.match(address, { ignoreVary: true })) ?? answered ?? Response.error();
+  return (await keptAt(address)) ?? (await asked) ?? Response.error();
 }
 
 addEventListener('install', event => (event as Extendable).waitUntil(keepAll()));

@@ -66,6 +66,16 @@ describe.each(BROWSERS)('in %s', { timeout: 4 * PATIENCE }, (_, startBrowser) =>
     expect(await tab.text()).not.toContain('could not be loaded');
   });
 
+  test('a page that was loaded once opens though its host never answers', async () => {
+    const server = await serve(PAGE);
+    onTestFinished(() => server.close());
+    await tab.open(`${server.origin}/#lesson/1`);
+    await kept(tab);
+    server.answerBy(() => {});
+    await tab.driver.reload();
+    await tab.has('#lesson-do:not(:disabled)');
+  });
+
   test('a newer page is shown at once and kept, and an open one has its files until it is left', async () => {
     const root = mkdtempSync(join(tmpdir(), 'ottla-builds-'));
     const page = join(root, 'some', 'where');
