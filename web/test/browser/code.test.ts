@@ -72,6 +72,12 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
     await tab.until('what was written', `return root.querySelector('${SOURCE}').value.startsWith('const two')`);
   });
 
+  test('a value that is the library’s name stays as it is', async () => {
+    await run(`console.log(String(Buffer.from('kafkajs')), typeof (await import('kafkajs')).Kafka);`);
+    await note('Finished');
+    expect(await tab.text('.said')).toContain('kafkajs function');
+  });
+
   test('an endless loop is shown in part, and stopped by the keyboard', async () => {
     await run('for (let at = 0; ; at++) console.log(at);');
     await tab.has('.said li', '499');

@@ -5,8 +5,8 @@ import kafkajs, { logLevel, type KafkaConfig, type logCreator } from 'kafkajs';
 import type { Aliveness } from './aliveness.js';
 import { brokersOfPage } from './brokers.js';
 
-/** Where a module names it: `from 'kafkajs'`, `import('kafkajs')`. */
-const NAMED = /\b(from|import)(\s*\(?\s*)(["'])kafkajs\3/g;
+/** Where a module names it: `from 'kafkajs'`, `import('kafkajs')`; not `Buffer.from('kafkajs')`. */
+const NAMED = /\b(from\s*|import\s*\(?\s*)(["'])kafkajs\2/g;
 
 /** kafkajs logs JSON, a long line for each event. Here people read it. */
 const logCreator: logCreator =
@@ -38,7 +38,7 @@ export class Library {
 
   /** The code as a module's text: its lines stay where they are. */
   linked(source: string): string {
-    return source.replace(NAMED, `$1$2$3${this.#address}$3`);
+    return source.replace(NAMED, `$1$2${this.#address}$2`);
   }
 }
 
