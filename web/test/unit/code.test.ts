@@ -3,7 +3,7 @@ import { fromVisitor, SAID_MAX, UNDERWAY_MAX } from '../../src/internal/code/mes
 import { Program } from '../../src/internal/code/program.js';
 import { lineOf } from '../../src/internal/code/visitor/fault.js';
 import { inspect } from '../../src/internal/code/visitor/inspect.js';
-import { Output } from '../../src/internal/code/visitor/output.js';
+import { HELD_MAX, Output } from '../../src/internal/code/visitor/output.js';
 import { FakeCluster } from '../fake.js';
 
 describe('values are shown as Node shows them', () => {
@@ -57,11 +57,26 @@ test('the error that ends it is told, though lines before it were left out', () 
   vi.stubGlobal('console', {});
   onTestFinished(() => void vi.unstubAllGlobals());
   const output = new Output();
-  for (let line = 0; line < UNDERWAY_MAX + 7; line++) console.log(line);
+  for (let line = 0; line < UNDERWAY_MAX + HELD_MAX + 7; line++) console.log(line);
   const said = { kind: 'fault', text: 'Error: at last', line: 2 } as const;
   output.say(said);
   output.end('failed');
-  expect(told.slice(UNDERWAY_MAX)).toEqual([{ leftOut: 7 }, { said }, { ended: 'failed' }]);
+  expect(told[UNDERWAY_MAX]).toEqual({ leftOut: 7 });
+  expect(told.slice(UNDERWAY_MAX + 1 + HELD_MAX)).toEqual([{ said }, { ended: 'failed' }]);
+});
+
+test.each(['ends', 'goes on'])('the last lines of a flood are told when the code %s', how => {
+  const told: unknown[] = [];
+  vi.stubGlobal('postMessage', (message: unknown) => told.push(message));
+  vi.stubGlobal('console', {});
+  onTestFinished(() => void vi.unstubAllGlobals());
+  const output = new Output();
+  for (let line = 0; line < 10 * UNDERWAY_MAX; line++) console.log(line);
+  console.log('the sum');
+  if (how === 'ends') output.end('done');
+  else output.shown(UNDERWAY_MAX);
+  expect(told).toContainEqual({ said: { kind: 'out', text: 'the sum' } });
+  expect(told.length).toBeLessThan(2 * UNDERWAY_MAX);
 });
 
 test('of a text of many lines no more are taken than are kept', () => {

@@ -3,8 +3,12 @@
 import { SAID_MAX, UNDERWAY_MAX, type Ending, type FromVisitor, type Said } from '../messages.js';
 import { inspect } from './inspect.js';
 
+/** Of the lines that come too fast, the newest wait: what a program came to is in its last ones. */
+export const HELD_MAX = 100;
+
 export class Output {
   readonly #tell = globalThis.postMessage.bind(globalThis) as (message: FromVisitor) => void;
+  readonly #held: Said[] = [];
   #underway = 0;
   #leftOut = 0;
 
@@ -27,30 +31,31 @@ export class Output {
   }
 
   say(said: Said): void {
-    // A fault is the last that is said, and what has to be read.
-    if (said.kind === 'fault') this.#tellLeftOut();
-    else if (this.#underway >= UNDERWAY_MAX) {
-      this.#leftOut++;
-      return;
-    }
-    this.#underway++;
     const { text } = said;
-    this.#tell({ said: text.length > SAID_MAX ? { ...said, text: `${text.slice(0, SAID_MAX - 1)}…` } : said });
+    this.#held.push(text.length > SAID_MAX ? { ...said, text: `${text.slice(0, SAID_MAX - 1)}…` } : said);
+    // A fault is the last that is said, and what has to be read.
+    if (said.kind === 'fault' || this.#underway < UNDERWAY_MAX) this.#tellHeld();
+    else if (this.#held.length > HELD_MAX) {
+      this.#held.shift();
+      this.#leftOut++;
+    }
   }
 
   /** The page has shown so many. */
   shown(count: number): void {
     this.#underway -= count;
-    this.#tellLeftOut();
+    this.#tellHeld();
   }
 
   end(ended: Ending): void {
-    this.#tellLeftOut();
+    this.#tellHeld();
     this.#tell({ ended });
   }
 
-  #tellLeftOut(): void {
+  #tellHeld(): void {
     if (this.#leftOut > 0) this.#tell({ leftOut: this.#leftOut });
     this.#leftOut = 0;
+    this.#underway += this.#held.length;
+    for (const said of this.#held.splice(0)) this.#tell({ said });
   }
 }
