@@ -18,6 +18,15 @@ describe('values are shown as Node shows them', () => {
     [{}, '{}'],
   ])('%o', (value, text) => expect(inspect(value)).toBe(text));
 
+  test('an error with those that it stands for, each once', () => {
+    const cause = new AggregateError([new RangeError('far'), new Error('wide')], 'some');
+    expect(inspect(new Error('failed', { cause }))).toBe(
+      'Error: failed\n  AggregateError: some\n    RangeError: far\n    Error: wide',
+    );
+    const own = new Error('own');
+    expect(inspect(Object.assign(own, { cause: own }))).toBe('Error: own');
+  });
+
   test('long ones over several lines', () => {
     const name = 'n'.repeat(40);
     expect(inspect([{ name }, { name }])).toBe(`[\n  { name: '${name}' },\n  { name: '${name}' }\n]`);

@@ -29,7 +29,7 @@ class Inspection {
   }
 
   #ofObject(value: object, depth: number): string {
-    if (value instanceof Error) return depth === 0 ? String(value) : `[${String(value)}]`;
+    if (value instanceof Error) return depth === 0 ? reasons(value, new Set()).join('\n') : `[${String(value)}]`;
     if (value instanceof Date) return Number.isNaN(value.getTime()) ? 'Invalid Date' : value.toISOString();
     if (value instanceof RegExp) return String(value);
     if (value instanceof Uint8Array) return bytes(value);
@@ -48,6 +48,14 @@ class Inspection {
     });
     return listed(name === 'Object' ? '{' : `${name} {`, fields, '}', depth);
   }
+}
+
+/** An error, and below it those that it stands for: kafkajs has what a broker refused, and why, only in them. */
+function reasons(error: unknown, seen: Set<Error>): string[] {
+  if (!(error instanceof Error) || seen.has(error) || seen.size === ITEMS_MAX) return [];
+  seen.add(error);
+  const within = [error.cause, 'errors' in error ? error.errors : []].flat();
+  return [String(error), ...within.flatMap(inner => reasons(inner, seen)).map(line => `  ${line}`)];
 }
 
 function items<T>(of: Iterable<T>, shown: (item: T) => string): string[] {
