@@ -78,6 +78,14 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
     expect(await tab.text('.said')).toContain('kafkajs function');
   });
 
+  test('code that waits for signals and exits, as the examples of kafkajs do', async () => {
+    await run(`process.on('SIGTERM', () => {}).once('SIGINT', () => {}); setInterval(() => {}, 99); process.exit(0);`);
+    await tab.has('.said li:not(:first-child) .note');
+    expect(await tab.text('.said')).toMatch(/^Started\s+Finished$/);
+    await run('process.exit(1);');
+    await note('Ended by an error');
+  });
+
   test('an endless loop is shown in part, and stopped by the keyboard', async () => {
     await run('for (let at = 0; ; at++) console.log(at);');
     await tab.has('.said li', '499');

@@ -12,11 +12,13 @@ import { lineOf } from './visitor/fault.js';
 import { inspect } from './visitor/inspect.js';
 import { Library, moduleOf } from './visitor/library.js';
 import { Output } from './visitor/output.js';
+import { beProcess } from './visitor/process.js';
 
 beAlone();
 const output = new Output();
 const alive = new Aliveness(() => output.end('done'));
 const library = new Library(alive);
+beProcess(how => output.end(how));
 let address = '';
 
 async function run(source: string): Promise<void> {
