@@ -86,6 +86,17 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
     await note('Ended by an error');
   });
 
+  test('what an example took the place of is there after a look at another screen', async () => {
+    await tab.fill(SOURCE, '// mine');
+    await tab.click('.examples button', 'Make a topic');
+    await tab.click('.examples button', 'Transactions');
+    await tab.show('messages');
+    await tab.show('code');
+    expect(await tab.text('.examples')).toContain('Your earlier code');
+    await tab.click('.examples button', 'Your earlier code');
+    expect(await tab.look('return root.querySelector(of).value', SOURCE)).toBe('// mine');
+  });
+
   test('an endless loop is shown in part, and stopped by the keyboard', async () => {
     await run('for (let at = 0; ; at++) console.log(at);');
     await tab.has('.said li', '499');

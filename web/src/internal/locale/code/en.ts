@@ -5,6 +5,7 @@ export const codeEn = {
   'code.example.consume': 'Read as a group',
   'code.example.admin': 'Make a topic',
   'code.example.transaction': 'Transactions',
+  'code.earlier': 'Your earlier code',
   'code.source': 'JavaScript code',
   'code.run': 'Run',
   'code.stop': 'Stop',

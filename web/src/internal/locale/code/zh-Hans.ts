@@ -7,6 +7,7 @@ export const codeZhHans: Record<keyof typeof codeEn, Message> = {
   'code.example.consume': '以消费者组读取',
   'code.example.admin': '创建主题',
   'code.example.transaction': '事务',
+  'code.earlier': '你之前的代码',
   'code.source': 'JavaScript 代码',
   'code.run': '运行',
   'code.stop': '停止',

@@ -10,6 +10,8 @@ import { EXAMPLES } from './examples.js';
 import { indent, newLine, write } from './writing.js';
 
 const SOURCE_KEY = 'ottla.code';
+/** What an example took the place of: the field forgets what it could undo when its screen is left. */
+const EARLIER_KEY = 'ottla.code.earlier';
 
 export class CodeEditor extends Part {
   static override properties = { program: { attribute: false } };
@@ -31,6 +33,7 @@ export class CodeEditor extends Part {
 
   override render() {
     const { isRunning } = this.program;
+    const earlier = load(EARLIER_KEY);
     return html`
       <div class="examples" role="group" aria-labelledby="code-examples">
         <span id="code-examples">${text('code.examples')}</span>
@@ -38,6 +41,7 @@ export class CodeEditor extends Part {
           ({ id, source }) =>
             html`<button type="button" @click=${() => this.#replace(source)}>${text(`code.example.${id}`)}</button>`,
         )}
+        ${earlier ? html`<button type="button" @click=${() => this.#replace(earlier)}>${text('code.earlier')}</button>` : nothing}
       </div>
       <label for="code-source">${text('code.source')}</label>
       <textarea
@@ -79,6 +83,9 @@ export class CodeEditor extends Part {
 
   /** Undone like anything typed, so that nobody's own code is lost by it. */
   #replace(source: string): void {
+    const { value } = this.#field;
+    if (value.trim() && !EXAMPLES.some(example => example.source === value)) keep(EARLIER_KEY, value);
+    this.requestUpdate();
     this.#field.focus();
     this.#field.select();
     write(this.#field, source);
