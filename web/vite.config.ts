@@ -7,6 +7,8 @@ export default defineConfig({
   root: 'playground',
   base: './',
   resolve: { alias: aliases },
+  // Else each `process.env` becomes an empty object of its own, and kafkajs finds nothing of what was set for it.
+  environments: { client: { keepProcessEnv: true } },
   plugins: [offline],
   build: {
     outDir: '../dist',

@@ -97,6 +97,12 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
     expect(await tab.look('return root.querySelector(of).value', SOURCE)).toBe('// mine');
   });
 
+  test('kafkajs finds what is set in its environment, and gives no advice about partitioners', async () => {
+    await run(`new (require('kafkajs').Kafka)({ brokers: ['broker-1:9092'] }).producer();`);
+    await note('Finished');
+    expect(await tab.text('.said')).not.toContain('partitioner');
+  });
+
   test('an endless loop is shown in part, and stopped by the keyboard', async () => {
     await run('for (let at = 0; ; at++) console.log(at);');
     await tab.has('.said li', '499');
