@@ -11,7 +11,7 @@
 //! - It asks for versions that leave it to brokers to add partitions (`transaction.version` 2). Of others it says Unsupported,
 //!   unless it is told to speak those (`addition.rs`). Then its epoch stays over an end, and it is Unready after a transaction of
 //!   which a request may still be under way: that would count for the next one (KAFKA-17754).
-//! - An abort waits for what was sent before it too. Each step has `default.api.timeout.ms`, not `max.block.ms`.
+//! - An abort waits for what was sent before it too, and so has `default.api.timeout.ms`, not `max.block.ms`.
 //! - Whoever was fenced may take the id back with InitTransactions; the Java client needs a new producer for it.
 
 use std::collections::VecDeque;
@@ -134,8 +134,9 @@ impl Transactions {
         self.stage = Stage::Fenced(why);
     }
 
+    /// Steps end in their order, however little time a later one has.
     fn next_deadline(&self) -> Option<Instant> {
-        self.steps.iter().map(|asked| asked.deadline).min()
+        self.steps.front().map(|asked| asked.deadline)
     }
 
     /// Whether the step makes sense now; `Some(Ok)`: it is done already.
@@ -192,7 +193,9 @@ impl Producer {
         match self.transactions.begin(&step) {
             Some(result) => turn.answer(call, result.map(|()| Reply::Transaction)),
             None => {
-                let deadline = turn.now.monotonic + turn.options.producer.block_max;
+                let is_abort = matches!(step, Step::End { is_committed: false });
+                let patience = if is_abort { turn.options.api_timeout } else { turn.options.producer.block_max };
+                let deadline = turn.now.monotonic + patience;
                 self.transactions.steps.push_back(Asked { call, step, deadline });
             }
         }

@@ -96,7 +96,7 @@ export class Producer implements AsyncDisposable {
 
   /**
    * Sends what is left first, and aborts a transaction that is open, since readers of what is committed wait for its end. Without
-   * a coordinator that is tried for 'max.block.ms'.
+   * a coordinator that is tried for 'default.api.timeout.ms'.
    */
   async disconnect(): Promise<void> {
     const aborted = this.#hasBegunTransactions && this.abortTransaction().catch(() => {});
