@@ -81,7 +81,7 @@ struct Writing {
     unread: Range<Offset>,
     /// Offsets behind what was written that nothing is left of: first, last, leader epoch.
     gap: Option<(Offset, Offset, LeaderEpoch)>,
-    /// Markers that are gone.
+    /// Markers that are gone, rising.
     gone: Vec<Offset>,
 }
 
@@ -309,7 +309,7 @@ impl Writing {
         self.segment.seal(&mut Vec::new());
         // With its marker gone a reader would take all that the producer sent later for aborted.
         let aborted = replaced.iter().flat_map(|segment| segment.aborted().iter());
-        for aborted in aborted.filter(|aborted| !self.gone.contains(&aborted.last_offset)) {
+        for aborted in aborted.filter(|aborted| self.gone.binary_search(&aborted.last_offset).is_err()) {
             self.segment.aborted_mut().push(*aborted);
         }
         log.begin_swap(dir, replaced, self.segment, self.file);

@@ -35,7 +35,9 @@ pub(super) struct Throttle {
 
 impl Throttle {
     pub fn note(&mut self, now: Instant, rate: u64, bytes: u64) {
-        *self = Self { owed: self.owed(now, rate).saturating_add(bytes), since: now };
+        // What goes to replicas that are in sync counts, and is never held back: it would add up for ever.
+        let owed = self.owed(now, rate).min(rate.saturating_mul(WINDOW_SECONDS));
+        *self = Self { owed: owed.saturating_add(bytes), since: now };
     }
 
     /// Until when nothing more may go. `None`: something may.
@@ -78,6 +80,8 @@ impl Partitions {
     }
 }
 
+/// As long as Kafka remembers what was sent.
+const WINDOW_SECONDS: u64 = 11;
 /// It is looked at again by then.
 const DAY_MICROS: u64 = 86_400_000_000;
 
@@ -103,5 +107,7 @@ mod tests {
         assert_eq!(throttle.closed_until(at(60_000), 1_000), Some(at(61_000)));
         assert!(throttle.closed_until(at(60_000), 0).is_some());
         assert_eq!(throttle.closed_until(at(60_000), u64::MAX), None, "no rate is no limit");
+        (0..100).for_each(|_| throttle.note(at(60_000), 1_000, 1_000));
+        assert_eq!(throttle.closed_until(at(60_000), 1_000), Some(at(72_000)), "what is long ago is forgotten");
     }
 }

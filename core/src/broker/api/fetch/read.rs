@@ -52,7 +52,7 @@ impl Found {
                 self.bytes += records.len();
                 told.records = records;
             }
-            (Read::Cold(range), _) if range.at_least_one || range.len <= cold_left => {
+            (Read::Cold(range), _) if range.at_least_one || range.first.min(range.len) <= cold_left => {
                 let range = range.at_most(cold_left);
                 self.cold_bytes += range.len;
                 self.bytes += range.len;
@@ -287,5 +287,31 @@ impl Topics {
                 followed.note_consumer(turn.now.monotonic);
             }
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_partition_behind_the_first_gets_what_may_be_loaded_however_much_it_asks_for() {
+        let range = ColdRange {
+            file: "t-1/0.log".into(),
+            at: 0,
+            indexed: 0,
+            len: 10 << 20,
+            first: 4_096,
+            from: 0,
+            below: 1_000,
+            bytes_max: 10 << 20,
+            at_least_one: false,
+            sparse_to: None,
+            rewrites: 0,
+            log_start: 0,
+        };
+        let mut found = Found::default();
+        (1..3).for_each(|index| found.take(index, Read::Cold(range.clone())));
+        assert_eq!(Vec::from_iter(found.cold.iter().map(|(index, range)| (*index, range.len))), [(1, COLD_BYTES_MAX)]);
     }
 }

@@ -37,7 +37,9 @@ impl LogRecovery {
         while found.get(1).is_some_and(|next| next.0 <= self.start) {
             found.pop_front();
         }
-        let is_kept = |base: Offset| found.iter().any(|segment| segment.0 == base);
+        let is_kept = |base: Offset| {
+            self.files.contains_key(&LogFile::Log(base)) && found.front().is_some_and(|first| first.0 <= base)
+        };
         let is_stray = |file: &&LogFile| match file {
             LogFile::Log(base) | LogFile::Index(base) | LogFile::TimeIndex(base) | LogFile::TransactionIndex(base) => {
                 !is_kept(*base)
