@@ -11,6 +11,7 @@ mod api;
 mod audit;
 mod current_leader;
 pub mod decide;
+mod first_batches;
 pub mod groups;
 mod handlers;
 mod named;

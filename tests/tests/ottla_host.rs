@@ -25,7 +25,7 @@ fn command(arguments: &[&str]) -> Command {
 }
 
 fn create(client: &mut RawClient) {
-    let request = frames::create_topic(1, "topic", 1, &[("flush.messages", "1")]);
+    let request = frames::create_topic(1, "topic", 1, &[]);
     assert_eq!(frames::created(client.ask(&request).unwrap()), 0);
 }
 

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use super::first_batches::FirstBatches;
 use crate::{
     config::topic::{OFFSETS_TOPIC, TRANSACTIONS_TOPIC},
     controller::{
@@ -35,6 +36,7 @@ pub struct Topics {
     is_placed: bool,
     /// Names of topics that are gone.
     deleted: Vec<String>,
+    pub(super) first_batches: FirstBatches,
 }
 
 /// More are not wanted at once: who asks again wants them again.
@@ -47,8 +49,8 @@ impl Topics {
         let internal = catalog.topics().filter(|topic| topic.is_internal).map(|topic| topic.id);
         let internal: SortedSet<TopicId> = internal.collect();
         let touched = partitions.iter().map(Partition::id).filter(|id| internal.contains(&id.topic)).collect();
-        let (wanted, deleted) = (SortedSet::new(), Vec::new());
-        Self { catalog, partitions, dir, committed_version, touched, wanted, is_placed: false, deleted }
+        let (wanted, deleted, first_batches) = Default::default();
+        Self { catalog, partitions, dir, committed_version, touched, wanted, is_placed: false, deleted, first_batches }
     }
 
     pub fn committed_version(&self) -> u64 {
@@ -334,7 +336,6 @@ impl Topics {
                 removed.remove(turn, &mut self.dir);
             }
         }
-        self.dir.on_topic_deleted(&topic.name);
         self.deleted.push(topic.name.clone());
         turn.note(Event::TopicDeleted { topic: topic.id });
     }

@@ -137,42 +137,7 @@ impl Topics {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{
-        broker::tests::TestBroker,
-        effect::Outcome,
-        log::Origin,
-        record::{BatchBuilder, Compression, ProducerStamp, internal::TransactionMarker},
-    };
-
-    /// T3, of topics that do not flush.
-    #[test]
-    fn what_belongs_to_a_transaction_counts_once_storage_has_it() {
-        let mut broker = TestBroker::new();
-        let ids = ["plain", "moved", TransactionCoordinator::TOPIC]
-            .map(|name| TopicPartition { topic: broker.with_topic(name, 1, &[]), partition: 0 });
-        let append = |broker: &mut TestBroker| {
-            let stamp = ProducerStamp { producer_id: 7, producer_epoch: 0, base_sequence: 0, is_transactional: true };
-            for (id, stamp) in ids.into_iter().zip([None, Some(stamp), None]) {
-                broker.turn(|topics, turn| {
-                    let mut builder = BatchBuilder::new(Compression::None);
-                    builder.append(turn.now.wall, Some(b"key"), None, &[]);
-                    let (partition, batch) = (topics.partitions.get_mut(id).unwrap(), builder.finish(stamp));
-                    partition.append(turn, &mut topics.dir, RequestId(1), (batch, Origin::Coordinator)).unwrap();
-                });
-            }
-        };
-        let watermarks = |broker: &TestBroker| ids.map(|id| broker.topics.partitions.get(id).unwrap().high_watermark());
-        append(&mut broker);
-        assert_eq!(watermarks(&broker), [1, 0, 0]);
-        broker.commit();
-        assert_eq!(watermarks(&broker), [1, 1, 1]);
-        append(&mut broker);
-        broker.fail_commit(Outcome::Definite);
-        assert_eq!(
-            ids.map(|id| broker.topics.partitions.get(id).unwrap().log().first_pending_of_transaction()),
-            [None; 3]
-        );
-    }
+    use crate::record::internal::TransactionMarker;
 
     #[test]
     fn many_markers_travel_in_several_requests() {

@@ -67,7 +67,7 @@ configs! { TopicConfig;
     message_bytes_max: u32 = "max.message.bytes", true, "1048588";
     /// Largest record that is taken in a compressed batch, before compression.
     compressed_record_bytes_max: u32 = "max.decompressed.message.bytes", true, "2147483639", record_size;
-    /// Records appended before a flush. 1 means: acknowledge only what is committed to storage.
+    /// Records appended before a flush. 1 means: acknowledge only what is synced.
     flush_messages: u64 = "flush.messages", true, "9223372036854775807", positive;
     /// Replicas that must hold a record before `acks=all` is answered.
     min_in_sync_replicas: u32 = "min.insync.replicas", true, "1", positive;

@@ -36,8 +36,6 @@ use crate::{
     turn::Turn,
 };
 
-const DELETED_TOPICS_MAX: usize = 1_000;
-
 /// What a log dir can do right now.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum DirState {
@@ -131,8 +129,6 @@ pub struct LogDir {
     bytes_since_checkpoint: u64,
     /// The logs that those went to.
     logs_since_checkpoint: SortedSet<TopicPartition>,
-    /// The last topics that were deleted since it was opened, whether or not they had logs here.
-    deleted_topics: VecDeque<Arc<str>>,
 }
 
 impl LogDir {
@@ -170,7 +166,6 @@ impl LogDir {
             // The first checkpoint comes soon: an unclean start need not be followed by another long one.
             bytes_since_checkpoint: options.checkpoint_bytes,
             logs_since_checkpoint: SortedSet::new(),
-            deleted_topics: VecDeque::new(),
         }
     }
 
@@ -190,16 +185,6 @@ impl LogDir {
     /// The broker is registered with `epoch`; -1: no more, and something may be lost.
     pub fn set_broker_epoch(&mut self, epoch: BrokerEpoch) {
         (self.broker_epoch, self.previous_broker_epoch) = (epoch, -1);
-    }
-
-    pub fn on_topic_deleted(&mut self, topic: &str) {
-        self.deleted_topics.truncate(DELETED_TOPICS_MAX - 1);
-        self.deleted_topics.push_front(topic.into());
-    }
-
-    /// Whether there was another topic of this name, as far as that is remembered.
-    pub(super) fn was_deleted(&self, topic: &str) -> bool {
-        self.deleted_topics.iter().any(|deleted| **deleted == *topic)
     }
 
     pub fn state(&self) -> DirState {

@@ -18,7 +18,7 @@ use super::{
     segment::{RollLimits, SEGMENT_BYTES_MAX, Segment},
 };
 use crate::{
-    config::{TopicConfig, topic::TRANSACTIONS_TOPIC},
+    config::TopicConfig,
     effect::{Frame, WriteOp},
     error::ErrorCode,
     ids::*,
@@ -80,10 +80,6 @@ pub struct Log {
     pub(super) hot: Hot,
     /// Appends that are not committed, oldest first.
     pub(super) pending: VecDeque<Pending>,
-    /// Where those of them begin that belong to a transaction.
-    pub(super) pending_of_transactions: VecDeque<Offset>,
-    /// It is a partition of `__transaction_state`.
-    is_transaction_log: bool,
     /// A compacted file is taking some segments' place.
     pub(super) swap: Option<Swap>,
     /// How often it became another log than a longer one: by that, or by losing its end. What is being loaded may be of the one before.
@@ -144,7 +140,6 @@ impl Log {
         let active = parts.segments.pop().expect("a log has an active segment");
         Self {
             id: parts.id,
-            is_transaction_log: topic_of(&parts.dir) == TRANSACTIONS_TOPIC,
             dir: parts.dir,
             log_start: parts.log_start,
             log_end: parts.log_end,
@@ -157,7 +152,6 @@ impl Log {
             unsure_snapshot: None,
             hot: Hot::default(),
             pending: VecDeque::new(),
-            pending_of_transactions: VecDeque::new(),
             swap: None,
             rewrites: 0,
             has_metadata: parts.has_metadata,
@@ -292,13 +286,6 @@ impl Log {
             let (base_offset, last_offset) = (kept.first_offset(), kept.last_offset);
             return Ok(Appended { base_offset, last_offset, append_time: Some(kept.timestamp), is_duplicate: true });
         }
-        // A log that never held anything has forgotten nobody: a batch before this one was refused, say while the topic was
-        // being made, and could never be taken behind it (KAFKA-15591).
-        let is_ahead = self.log_end == 0 && sent.has_producer() && sent.base_sequence > 0;
-        // Producers count by a topic's name, and go on in one that is made anew. To librdkafka the refusal would be fatal.
-        if is_ahead && !dir.was_deleted(topic_of(&self.dir)) {
-            return Err(ErrorCode::OutOfOrderSequenceNumber);
-        }
         batch.place(self.log_end, epoch);
         self.append_placed(turn, dir, config, &batch);
         let header = batch.header();
@@ -334,9 +321,6 @@ impl Log {
         let flushes_before = |offset: Offset| offset as u64 / config.flush_messages;
         let sync = flushes_before(header.base_offset) != flushes_before(self.log_end) || pending.has_rolled;
         self.pending.push_back(pending);
-        if header.is_transactional() || self.is_transaction_log {
-            self.pending_of_transactions.push_back(header.base_offset);
-        }
         dir.enqueue(ops, Some(Mark::LogEnd(self.id, self.log_end)), sync);
     }
 
@@ -438,8 +422,4 @@ impl Log {
         dir.remove_log(self.id);
         turn.note(Event::LogRemoved { topic: self.id.topic, partition: self.id.partition });
     }
-}
-
-fn topic_of(partition_dir: &str) -> &str {
-    layout::parse_partition_dir(partition_dir).map_or("", |(topic, _)| topic)
 }

@@ -33,11 +33,6 @@ impl Log {
         !self.pending.is_empty()
     }
 
-    /// Where the first batch begins that belongs to a transaction and is not committed.
-    pub fn first_pending_of_transaction(&self) -> Option<Offset> {
-        self.pending_of_transactions.front().copied()
-    }
-
     /// A commit of it is done.
     pub(crate) fn on_committed(&mut self, end: Offset) {
         self.has_metadata = true;
@@ -45,7 +40,6 @@ impl Log {
         while self.pending.front().is_some_and(|pending| pending.end <= end) {
             self.pending.pop_front();
         }
-        while self.pending_of_transactions.pop_front_if(|base| *base < end).is_some() {}
     }
 
     /// A commit failed for certain: what is not committed was never written, and is taken back. Who appended is told
@@ -70,7 +64,6 @@ impl Log {
                 self.epochs.truncate_last();
             }
         }
-        self.pending_of_transactions.clear();
         self.log_end = self.committed_end;
         dir.free_hot(self.hot.truncate(self.log_end));
         self.snapshots.retain(|offset| *offset <= self.committed_end);

@@ -25,8 +25,7 @@ impl Partition {
         takes_effort(header, &self.config)
     }
 
-    /// Appends the batch and queues the storage work. Traces `BatchAppended` or `DuplicateFound`, and `HighWatermarkMoved` if it
-    /// moved at once (not flushing).
+    /// Appends the batch and queues the storage work. Traces `BatchAppended` or `DuplicateFound`.
     ///
     /// A body of 4 KiB and more stays where it is and pins its buffer: a frame of which records are less than half
     /// is for the caller to copy them out of.

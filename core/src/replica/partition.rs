@@ -177,24 +177,13 @@ impl Partition {
         }
     }
 
-    /// Up to here this replica counts as having it: what storage has where the topic flushes (`flush.messages=1`), else what is appended.
-    ///
-    /// T3: what belongs to a transaction always waits for storage, though for no sync. Its steps lie in several logs, and a kill would
-    /// leave a later one without an earlier (decision 35).
-    pub fn counted_end(&self) -> Offset {
-        match self.config.flush_messages {
-            1 => self.log.committed_end(),
-            _ => self.log.first_pending_of_transaction().unwrap_or(self.log.log_end_offset()),
-        }
-    }
-
     /// The epoch that the log's first record was written in, or will be.
     pub fn start_epoch(&self) -> Option<LeaderEpoch> {
         let start = self.log.log_start_offset();
         if start == self.log.log_end_offset() { Some(self.leader_epoch) } else { self.log.epoch_at(start) }
     }
 
-    /// A commit reached storage: moves the committed end and, in a flushing mode, the high watermark. True if it moved.
+    /// A commit reached storage: moves the committed end and the high watermark. True if it moved.
     pub fn on_committed(&mut self, turn: &mut Turn<'_>, dir: &mut LogDir, end: Offset) -> bool {
         self.log.on_committed(end);
         self.go_on_mending(turn, dir);
@@ -254,7 +243,7 @@ impl Partition {
         self.log.log_start_offset() != before
     }
 
-    /// Takes a new config: another retention is applied at once, and a topic that no longer flushes shows all it has.
+    /// Takes a new config: another retention is applied at once, and fewer in sync may be enough.
     pub fn reconfigure(&mut self, turn: &mut Turn<'_>, dir: &mut LogDir, config: Arc<TopicConfig>) {
         let retention = |config: &TopicConfig| (config.retention, config.retention_bytes, config.cleanup_policy);
         let is_retained_as_before = retention(&config) == retention(&self.config);
@@ -282,10 +271,9 @@ impl Partition {
         }
     }
 
-    /// R5: moves the high watermark to what all that count have. A topic switched to flushing keeps what it has announced
-    /// until the committed end has caught up.
+    /// R5: moves the high watermark to what all that count have on storage, synced or not: no kill takes it back (decision 35).
     pub(super) fn advance(&mut self, turn: &mut Turn<'_>) -> bool {
-        let (own_end, log_end) = (self.counted_end(), self.log.log_end_offset());
+        let (own_end, log_end) = (self.log.committed_end(), self.log.log_end_offset());
         let to = match &self.role {
             Role::Alone => Some(own_end),
             Role::Leader(leader) => {

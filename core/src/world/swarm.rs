@@ -30,7 +30,7 @@ use crate::{
 /// A row of the durability table: when an acknowledgement is sent, and what keeps it (core/decisions/0002).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Row {
-    /// After the append: a killed process loses nothing, a loss of power what was not synced.
+    /// Without a sync: a killed process loses nothing below the high watermark, a loss of power what was not synced.
     Append,
     /// After the commit, `fdatasync`: nothing loses it.
     Commit,

@@ -24,8 +24,10 @@ const INVALID_REQUIRED_ACKS: i16 = 21;
 
 #[test]
 fn nothing_is_acknowledged_before_storage_has_it() {
-    for acks in [-1, 1] {
-        let mut broker = with_topic(options());
+    for (acks, configs) in [(-1, FLUSHED), (1, FLUSHED), (-1, &[]), (1, &[])] {
+        let mut broker = start(options());
+        broker.open(1);
+        assert_eq!(frames::created(broker.ask(1, &frames::create_topic(1, "t", 2, configs))), 0);
         broker.hold();
         broker.send(1, &produce(5, acks, "held"));
         assert_eq!((produced(&mut broker, 1), parked(&broker)), (None, (1, 0, 0)), "acks={acks}");
@@ -88,6 +90,19 @@ fn a_produce_that_waits_too_long_is_told_so_and_may_still_count() {
     assert_eq!(produced(&mut broker, 1), Some(Produced { error: REQUEST_TIMED_OUT, base_offset: 0 }));
     broker.release();
     assert_eq!(read_back(&mut broker), ["late"]);
+}
+
+#[test]
+fn no_time_is_enough_where_there_are_no_followers() {
+    let mut broker = with_topic(options());
+    let mut request = produce(5, -1, "hasty").to_vec();
+    let timeout = request.windows(4).position(|bytes| bytes == 10_000_i32.to_be_bytes()).unwrap();
+    request[timeout..][..4].fill(0);
+    broker.hold();
+    broker.send(1, &Bytes::from(request));
+    broker.wait(10);
+    broker.release();
+    assert_eq!(produced(&mut broker, 1), Some(Produced { error: OK, base_offset: 0 }));
 }
 
 #[test]

@@ -166,8 +166,8 @@ fn with_storage_behind() -> Driven<Node> {
         broker.send(connection, &request);
     }
     broker.wait(LONG);
-    // Eight are more than 64 MiB.
-    assert_eq!((appended(&broker), parked(&broker).0), (8 * 40, 4));
+    // Eight are more than 64 MiB, and wait for storage.
+    assert_eq!((appended(&broker), parked(&broker).0), (8 * 40, 8 + 4));
     broker
 }
 

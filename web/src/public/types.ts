@@ -26,7 +26,7 @@ export interface ClusterOptions {
   workers?: 'each' | 'one';
   /**
    * Broker configs by Kafka's names. 'log.flush.interval.messages' is '1' in a tab unless it is given: what is
-   * acknowledged is in storage.
+   * acknowledged is as durable as `durability` says.
    */
   config?: Record<string, string>;
   wasm?: URL | string | WebAssembly.Module | BufferSource;

@@ -4,7 +4,7 @@
 //! - Each partition takes exactly one batch or refuses it for itself; what was sent is checked before it is kept.
 //! - Of a partition that is named twice the last one counts.
 //! - acks=0 is never answered; if something was refused, the connection ends, which is the only way to say so.
-//! - acks=1 is answered once this broker has the batch: at append, or at the commit where the topic flushes.
+//! - acks=1 is answered once this broker's storage has the batch, and has synced it where the topic flushes.
 //! - acks=-1 waits in `wait/produce` until the high watermark has passed the last record, no longer than the timeout.
 //! - A batch that an idempotent producer sent before is not kept again; its first offset is answered, as late as it was.
 //! - Before the first batch of a transaction is taken its coordinator is asked about the partition, or is to add it from version
@@ -29,8 +29,8 @@
 //!   With acks=0 nobody sends them again.
 //! - INVALID_RECORD for records that do not decompress, where Kafka mostly says UNKNOWN_SERVER_ERROR. Also for damage that Kafka
 //!   overlooks, such as a wrong sum of an LZ4 frame or bytes behind gzip. Some damage inside a block of zstd or LZ4 only Kafka finds.
-//! - OUT_OF_ORDER_SEQUENCE_NUMBER where a log's very first batch does not begin at sequence 0. Kafka 4.4 takes it, and then never
-//!   the batch that it has overtaken (KAFKA-15591, mended for 4.5). It is taken where this broker has just seen a topic of that name deleted.
+//! - OUT_OF_ORDER_SEQUENCE_NUMBER where a log's very first batch has overtaken one at sequence 0 that this broker has just refused.
+//!   Kafka 4.4 takes it, and then never the other (KAFKA-15591).
 //! - A transactional batch of an epoch that is yet to come leaves no trace. After one, Kafka may want the producer's next at sequence 0.
 //! - A refusal has words of its own, and has some where Kafka's has none. Of a request 10,000 wrong records are named at most.
 //! - acks=1 waits for a commit to storage in `wait/produce` where Kafka's thread would block.
@@ -47,6 +47,7 @@ use crate::{
     broker::{
         Topics,
         current_leader::{CurrentLeader, add_endpoint},
+        first_batches::Sender,
         wait::{
             Waits,
             asking::{AskedTransaction, Asking, Begun},
@@ -59,7 +60,7 @@ use crate::{
     log::{Appended, Origin},
     record::BatchHeader,
     replica::{AppendRefused, Partition, Valid},
-    time::Timestamp,
+    time::{Instant, Timestamp},
     trace::event::CloseReason,
     turn::Turn,
     wire::{
@@ -157,8 +158,7 @@ impl Topics {
             };
             for sent in &topic.partitions {
                 let id = TopicPartition { topic: topic_id, partition: sent.partition };
-                let head = sent.records.as_ref().and_then(|records| records.parts().first());
-                let header = head.and_then(|head| BatchHeader::parse(head).ok()).filter(BatchHeader::is_transactional);
+                let header = header_of(sent).filter(BatchHeader::is_transactional);
                 let (Some(header), Some(partition)) = (header, self.partitions.get_mut(id)) else { continue };
                 let of_batch = (header.producer_id, header.producer_epoch);
                 // Kafka lets one request have batches of one producer only; others are refused for what they are.
@@ -201,10 +201,14 @@ impl Topics {
         let (mut awaited, mut checked) = (Vec::new(), checked.into_iter());
         for ProduceTopic { name, id, partitions } in topics {
             let mut produced = Vec::with_capacity(partitions.len());
-            for (id, valid) in checked.by_ref().take(partitions.len()) {
+            let id_bytes = id.to_bytes();
+            let named = if name.is_empty() { &id_bytes } else { name.as_bytes() };
+            for (sent, (id, valid)) in partitions.iter().zip(checked.by_ref()) {
                 let place = Place(answer.topics.len() as u32, produced.len() as u32);
                 let origin = Origin::Client(verified.guard(id));
-                let result = valid.and_then(|valid| self.append_checked(turn, ask, acks, id, (valid, origin)));
+                let result = self.unless_ahead(turn.now.monotonic, id, (named, sent), valid, |topics, valid| {
+                    topics.append_checked(turn, ask, acks, id, (valid, origin))
+                });
                 let (mut log_start, mut leader) = (-1, None);
                 match &result {
                     Ok(appended) => {
@@ -236,6 +240,30 @@ impl Topics {
             ParkedProduce { ask, is_all: acks == ACKS_ALL, answer: AppendAnswer::Produce(answer), awaited },
             timeout,
         )
+    }
+
+    /// T17: an empty log takes no batch that has overtaken its producer's first.
+    fn unless_ahead(
+        &mut self,
+        now: Instant,
+        id: TopicPartition,
+        (topic, sent): (&[u8], &ProducePartition),
+        valid: Result<Valid, AppendRefused>,
+        append: impl FnOnce(&mut Self, Valid) -> Result<Appended, AppendRefused>,
+    ) -> Result<Appended, AppendRefused> {
+        let Some(header) = header_of(sent).filter(BatchHeader::has_producer) else { return append(self, valid?) };
+        let sender = || Sender::of(&header, topic, id.partition);
+        if header.base_sequence == 0 {
+            let result = valid.and_then(|valid| append(self, valid));
+            self.first_batches.note(now, sender(), result.as_ref().err().map(|refused| refused.error));
+            return result;
+        }
+        let valid = valid?;
+        let is_empty = self.partition(id.topic, id.partition).is_ok_and(|led| led.log().log_end_offset() == 0);
+        if is_empty && self.first_batches.is_awaited(now, sender()) {
+            return Err(with_log_start(ErrorCode::OutOfOrderSequenceNumber.into(), 0));
+        }
+        append(self, valid)
     }
 
     /// Turns may have passed since it was checked.
@@ -279,6 +307,10 @@ impl NamedTopic for ProduceTopic {
     fn index(sent: &ProducePartition) -> PartitionIndex {
         sent.partition
     }
+}
+
+fn header_of(sent: &ProducePartition) -> Option<BatchHeader> {
+    BatchHeader::parse(sent.records.as_ref()?.parts().first()?).ok()
 }
 
 fn check_in_sync(partition: &Partition, acks: i16) -> Result<(), AppendRefused> {

@@ -160,7 +160,8 @@ fn of_a_partition_that_is_produced_to_twice_the_last_batch_is_taken() {
         request.encode_into(&mut body, kafka_wire_core::ApiVersion::new(8)).unwrap();
         handlers::on_produce(turn, topics, waits, (ask, body.freeze()), None).unwrap()
     });
-    assert_eq!(asked.answer::<ProduceResponse>().responses[0].partition_responses.len(), 1);
+    assert!(asked.is_parked());
+    assert_eq!(broker.commit()[0].answer::<ProduceResponse>().responses[0].partition_responses.len(), 1);
     let partition = broker.topics.partitions.get(TopicPartition { topic, partition: 0 }).unwrap();
     assert_eq!(partition.log().log_end_offset(), 2);
 }

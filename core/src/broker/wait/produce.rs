@@ -80,7 +80,7 @@ impl ParkedProduce {
         let Self { ask, is_all, answer, awaited } = self;
         awaited.retain(|awaited| match topics.partition(awaited.id.topic, awaited.id.partition) {
             Ok(partition) => {
-                let reached = if *is_all { partition.high_watermark() } else { partition.counted_end() };
+                let reached = if *is_all { partition.high_watermark() } else { partition.log().committed_end() };
                 if reached >= awaited.end && *is_all && !partition.has_enough_in_sync() {
                     answer.set_failed(turn, *ask, awaited.place, ErrorCode::NotEnoughReplicasAfterAppend);
                 }
@@ -118,7 +118,9 @@ impl ProduceWaits {
         if produce.settle(turn, topics) {
             return produce.answer.reply(produce.ask);
         }
-        let (why, timeout) = match produce.is_all {
+        // Kafka has written before its time-out begins: without followers, no time at all is enough there.
+        let has_followers = |of: &Awaited| topics.catalog.placed(of.id).is_some_and(|placed| placed.in_sync.len() > 1);
+        let (why, timeout) = match produce.is_all && (timeout > 0 || produce.awaited.iter().any(has_followers)) {
             true => (WaitReason::HighWatermark, time::span(timeout)),
             false => (WaitReason::Flush, STORAGE_PATIENCE),
         };

@@ -2,7 +2,6 @@
 
 use super::{Checked, Invariants, bounds, groups, id_of, in_sync, index_of, leftovers, transactions};
 use crate::{
-    error::ErrorCode,
     ids::TopicPartition,
     time::Instant,
     world::{
@@ -129,7 +128,7 @@ impl Invariants {
             self.expect(now, result);
         }
         self.check_what_was_seen(now, swarm, servers, history);
-        let result = self.check_last_calls(swarm, servers, history);
+        let result = self.check_last_calls(servers, history);
         self.expect(now, result);
     }
 
@@ -163,7 +162,7 @@ impl Invariants {
     }
 
     /// R1: what was acknowledged has been read once more. L3: `acks=all` succeeds where enough replicas are in sync.
-    fn check_last_calls(&self, swarm: &Swarm, servers: &[Server], history: &History) -> Checked {
+    fn check_last_calls(&self, servers: &[Server], history: &History) -> Checked {
         if let Some(key) = history.unread().find(|key| !self.has_lost(*key)) {
             let decided = partition_of(servers, key).and_then(|id| in_sync::controller(servers)?.partition(id));
             return Err((
@@ -178,9 +177,7 @@ impl Invariants {
         for (key, why) in history.last_refusals.iter().filter(|(key, _)| !history.is_forgotten(*key)) {
             let Some(id) = partition_of(servers, *key).filter(|_| !history.missing.contains(key)) else { continue };
             let mut replicas = servers.iter().filter_map(|server| server.node.as_ref()?.topics()?.partitions.get(id));
-            // Who only pretends to have sent for long is not believed by a log that never held anything.
-            let is_pretence = swarm.first_sequence != 0 && why.code() == Some(ErrorCode::OutOfOrderSequenceNumber);
-            if replicas.any(|it| in_sync::takes_records(it) && !(is_pretence && it.log().log_end_offset() == 0)) {
+            if replicas.any(in_sync::takes_records) {
                 return Err(("L3", format!("{key:?}: no record is taken though everything is healed: {why}")));
             }
         }

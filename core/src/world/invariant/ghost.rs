@@ -369,9 +369,9 @@ impl Ghost {
 
     /// A life ends. `committed`: what storage has; `high_watermark`: what was acknowledged and shown.
     pub fn on_ended(&mut self, committed: Offset, high_watermark: Offset, loss: Loss, row: Row) {
-        // Where an acknowledgement waits for the commit, whatever was shown is promised too.
+        // Whatever was shown is promised too; through a loss of power, where it was synced first.
         let shown = match (row, loss) {
-            (Row::Commit, _) | (Row::CommitRelaxed, Loss::Nothing | Loss::Process) => high_watermark,
+            (Row::Commit, _) | (_, Loss::Nothing | Loss::Process) => high_watermark,
             _ => 0,
         };
         self.promised = committed.max(shown);

@@ -40,7 +40,7 @@ pub(super) fn check(servers: &[Server], controller: Option<&Image>, leader: &Par
         let known = node.and_then(|node| node.cluster()?.image().partition(id));
         let is_new =
             known.is_some_and(|its| its.leader_epoch > placement.leader_epoch && !its.in_sync.contains(replica));
-        let Some(end) = found.filter(|_| !is_new).map(Partition::counted_end) else { continue };
+        let Some(end) = found.filter(|_| !is_new).map(|found| found.log().committed_end()) else { continue };
         if (is_maximal || is_decided) && end < high_watermark {
             let code = if placement.in_sync.contains(replica) || is_decided { "R2" } else { "R5" };
             let what = format!("{id:?}: {replica} counts as in sync with a log up to {end}, and readers see up to");
@@ -89,7 +89,7 @@ pub(super) fn is_back(servers: &[Server], id: TopicPartition, replica: BrokerId,
     let found =
         topics.filter(|topics| topics.dir.state() == DirState::Online).and_then(|topics| topics.partitions.get(id));
     decided.is_some_and(|decided| decided.in_sync.contains(&replica))
-        && found.is_some_and(|found| found.counted_end() >= end)
+        && found.is_some_and(|found| found.log().committed_end() >= end)
 }
 
 /// Whether a record with `acks=all` is to be taken: somebody leads, and enough are in sync.

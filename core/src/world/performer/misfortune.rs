@@ -26,7 +26,7 @@ impl World {
         if loses_power {
             server.disk.crash(grain, &mut self.rng);
         }
-        if self.scenario.swarm.row == Row::Append {
+        if loses_power && self.scenario.swarm.row == Row::Append {
             self.invariants.on_loss(index);
         }
         self.end(index);

@@ -132,10 +132,6 @@ impl World {
     pub(super) fn fail(&mut self, index: u32, io: IoId, outcome: Outcome, kind: StorageErrorKind) {
         let why = StorageError { outcome, kind, detail: "as the world wants it".to_owned() };
         self.servers[index as usize].storage.has_failed = true;
-        // Acknowledged at the append, and taken back with the commit.
-        if self.scenario.swarm.row == Row::Append {
-            self.invariants.on_loss(index);
-        }
         self.hand_to_server(index, Input::Failed { io, why });
         if outcome == Outcome::Unknown {
             self.reopen(index);

@@ -347,7 +347,6 @@ fn only_kafka_names_wrong_records_without_end() {
 fn sequences_are_checked() {
     compare(|both| {
         both.create("sequences", 2, &[]);
-        produce(both, "a log that has held something", 12, ("sequences", 1), &batch_at(1_000, &[b"one"]).bytes());
         let ids = [both.kafka.init_producer(), both.ours.init_producer()];
         let mut send = |what: &str, partition: i32, epoch: i16, sequence: i32, count: usize| {
             let values = vec![&b"value"[..]; count];
@@ -386,9 +385,9 @@ fn sequences_are_checked() {
     });
 }
 
-/// KAFKA-15591. With a Kafka that has the mend, this is no difference any more.
+/// Its producer may have begun in another topic of that name. Kafka 4.5 will refuse it (KAFKA-15591).
 #[test]
-fn only_kafka_lets_the_first_batch_of_a_log_be_overtaken() {
+fn the_first_batch_of_a_log_may_have_any_sequence() {
     let mut both = Both::connect();
     both.create("overtaken", 1, &[]);
     let errors = [&mut both.kafka, &mut both.ours].map(|side| {
@@ -400,14 +399,13 @@ fn only_kafka_lets_the_first_batch_of_a_log_be_overtaken() {
         })
     });
     let out_of_order = ErrorCode::OutOfOrderSequenceNumber.code();
-    assert_eq!(errors, [[0, out_of_order], [out_of_order, 0]]);
+    assert_eq!(errors, [[0, out_of_order]; 2]);
 }
 
 #[test]
 fn sequences_go_round() {
     compare(|both| {
         both.create("round", 1, &[]);
-        produce(both, "a log that has held something", 12, ("round", 0), &batch_at(1_000, &[b"one"]).bytes());
         let ids = [both.kafka.init_producer(), both.ours.init_producer()];
         let mut send = |what: &str, sequence: i32, count: usize| {
             let values = vec![&b"value"[..]; count];

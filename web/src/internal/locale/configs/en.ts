@@ -27,7 +27,7 @@ export const configsEn = {
   'config.max.decompressed.message.bytes':
     'The largest record that is taken in a compressed batch, before compression.',
   'config.flush.messages':
-    '1: acknowledge only what is committed to storage. More: flush after so many records, without waiting.',
+    'Flush after so many records. 1: acknowledge only what is flushed.',
   'config.min.insync.replicas': 'How many replicas must hold a record before acks=all is answered.',
   'config.unclean.leader.election.enable':
     'Whether a replica that is not in sync may lead when no other can, which loses records.',

@@ -24,7 +24,7 @@ export const configsZhHans: Record<keyof typeof configsEn, Message> = {
   'config.segment.index.bytes': '索引达到这个大小，它所属的段就封存。',
   'config.max.message.bytes': '接受的最大批次（压缩后的字节数）。',
   'config.max.decompressed.message.bytes': '压缩批次中接受的最大单条记录（压缩前的字节数）。',
-  'config.flush.messages': '1 表示只确认已提交到存储的消息；更大的值表示每隔这么多条消息刷盘一次，但不等待。',
+  'config.flush.messages': '每隔这么多条消息刷盘一次；1 表示只确认已刷盘的消息。',
   'config.min.insync.replicas': 'acks=all 得到应答之前，必须有多少个副本持有该消息。',
   'config.unclean.leader.election.enable': '没有其他副本可用时，是否允许不同步的副本成为领导者（会丢失消息）。',
   'config.compression.type': '批次以哪种压缩方式存储；producer 表示保持生产者发来的样子。',
