@@ -161,7 +161,16 @@ fn of_a_partition_that_is_produced_to_twice_the_last_batch_is_taken() {
         handlers::on_produce(turn, topics, waits, (ask, body.freeze()), None).unwrap()
     });
     assert!(asked.is_parked());
-    assert_eq!(broker.commit()[0].answer::<ProduceResponse>().responses[0].partition_responses.len(), 1);
+    broker.commit();
+    let mut released = broker.turn_with_waits(|topics, waits, turn| {
+        waits.produce.on_touched(turn, topics, &[TopicPartition { topic, partition: 0 }].into_iter().collect())
+    });
+    assert_eq!(
+        crate::broker::tests::Asked::from(released.remove(0)).answer::<ProduceResponse>().responses[0]
+            .partition_responses
+            .len(),
+        1
+    );
     let partition = broker.topics.partitions.get(TopicPartition { topic, partition: 0 }).unwrap();
     assert_eq!(partition.log().log_end_offset(), 2);
 }

@@ -88,6 +88,8 @@ impl History {
         batch.append(Timestamp(0), None, None, &[]);
         let (partition, batch) = (self.partitions.get_mut(ID).unwrap(), (batch.finish(None), Origin::Client(None)));
         partition.append(&mut self.around.turn(), &mut self.dir, RequestId(1), batch).expect("it leads");
+        // Kafka's append has written it.
+        partition.on_committed(&mut self.around.turn(), &mut self.dir, partition.log().log_end_offset());
         self.tell("append".to_owned());
     }
 

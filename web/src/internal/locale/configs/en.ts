@@ -26,8 +26,7 @@ export const configsEn = {
   'config.max.message.bytes': 'The largest record batch that is taken, after compression.',
   'config.max.decompressed.message.bytes':
     'The largest record that is taken in a compressed batch, before compression.',
-  'config.flush.messages':
-    'Flush after so many records. 1: acknowledge only what is flushed.',
+  'config.flush.messages': 'Flush after so many records. 1: acknowledge only what is flushed.',
   'config.min.insync.replicas': 'How many replicas must hold a record before acks=all is answered.',
   'config.unclean.leader.election.enable':
     'Whether a replica that is not in sync may lead when no other can, which loses records.',

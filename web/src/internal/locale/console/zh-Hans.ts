@@ -108,7 +108,7 @@ export const consoleZhHans: Record<keyof typeof consoleEn, Message> = {
   'flag.message-send-max-retries': '批次最多重发的次数',
   'flag.max-block-ms': '消息最多等待空间多久',
   'flag.max-memory-bytes': '等待发送的最大字节数',
-  'flag.metadata-expiry-ms': '多久之后重新查询 Leader',
+  'flag.metadata-expiry-ms': '多久之后重新查询领导者',
   'flag.request-timeout-ms': '请求最多等待响应多久',
   'flag.retry-backoff-ms': '批次重发前等待多久',
   'flag.command-property': '客户端的一项配置',

@@ -38,7 +38,8 @@ export const codesEn = {
   'invariant.G4': 'The target assignment covers each subscribed partition once.',
   'invariant.G5':
     'An accepted offset commit is durable and of the current generation, and no later coordinator tells what came before it.',
-  'invariant.G7': 'Offsets do not expire while the group has members, rebalances, or was emptied within the retention.',
+  'invariant.G7':
+    'Offsets do not expire while the group has members, rebalances, or is a classic one that was emptied within the retention.',
   'invariant.G8': 'A coordinator answers only from state it has loaded, which equals the replay of the committed log.',
   'invariant.S1':
     'Recovery after any crash, one during recovery included, gives a prefix of the appended batches with everything that was synced.',
