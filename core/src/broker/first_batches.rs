@@ -2,7 +2,8 @@
 //!
 //! A log takes any sequence of a producer that it does not know. Had it taken the second batch, the first could never follow (T17).
 //! Kafka 4.5 wants sequence 0 of every empty log for that. But a producer counts on in a topic or a cluster that is made anew, which
-//! tests do all the time, and to most clients that refusal is fatal.
+//! tests do all the time, and to most clients that refusal is fatal. A first batch that another broker has refused, or storage, can be
+//! overtaken as in Kafka 4.4.
 
 use std::{collections::VecDeque, time::Duration};
 

@@ -336,6 +336,8 @@ impl Topics {
                 removed.remove(turn, &mut self.dir);
             }
         }
+        // A first batch that another broker has taken meanwhile is not to be waited for in the next topic of this name.
+        self.first_batches = FirstBatches::default();
         self.deleted.push(topic.name.clone());
         turn.note(Event::TopicDeleted { topic: topic.id });
     }

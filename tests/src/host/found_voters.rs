@@ -39,7 +39,7 @@ impl FoundVoters {
         let has_topics = log_dirs.iter().any(|dir| dir.has_topics);
         let is_lost = |id: &BrokerId| !voting().any(|dir| dir.key.id == *id && (dir.log.is_some() || !has_topics));
         let lost = Vec::from_iter(current.ids().filter(is_lost));
-        if has_begun && lost.len() >= current.majority() {
+        if (has_begun || has_topics) && lost.len() >= current.majority() {
             let lost = Vec::from_iter(lost.iter().map(BrokerId::to_string)).join(", ");
             return Err(format!(
                 "most voters' log dirs are lost or damaged ({lost}), and the others' logs would be removed"

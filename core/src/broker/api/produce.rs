@@ -33,7 +33,8 @@
 //!   Kafka 4.4 takes it, and then never the other (KAFKA-15591).
 //! - A transactional batch of an epoch that is yet to come leaves no trace. After one, Kafka may want the producer's next at sequence 0.
 //! - A refusal has words of its own, and has some where Kafka's has none. Of a request 10,000 wrong records are named at most.
-//! - acks=1 waits for a commit to storage in `wait/produce` where Kafka's thread would block.
+//! - A Produce waits for storage in `wait/produce` where Kafka's thread would block. With acks=-1 its timeout runs meanwhile;
+//!   with acks=0 the next request may not see its records yet.
 
 mod checking;
 

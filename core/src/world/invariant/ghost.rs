@@ -386,7 +386,7 @@ impl Ghost {
     pub fn lose_power(&mut self, row: Row) {
         match row {
             Row::CommitRelaxed => self.promised = 0,
-            // What was acknowledged at the append, and survived the process, was not synced.
+            // What was acknowledged, and survived the process, may not be synced.
             Row::Append => self.promised = self.promised.min(self.durable),
             Row::Commit => {}
         }
