@@ -4,12 +4,13 @@
 
 mod aborts;
 mod segments;
+mod unindexed;
 
 use std::{collections::VecDeque, sync::Arc, time::Duration};
 
 use bytes::Bytes;
 
-use self::aborts::BelowSnapshot;
+use self::{aborts::BelowSnapshot, unindexed::Unindexed};
 use super::scan::Scan;
 use crate::{
     effect::{FileName, WriteOp},
@@ -117,6 +118,8 @@ enum Stage {
     Epochs,
     /// Transaction indexes by their segments; the last is read next.
     Aborted(Vec<Offset>),
+    /// One that may hold nothing but placeholders, and those behind it, the next one last.
+    Unindexed(Unindexed, Vec<Unindexed>),
     /// Snapshots that may serve; the last is tried next.
     Snapshot(Vec<Offset>),
     Index(Segment, u64),
@@ -179,10 +182,11 @@ impl LogRecovery {
                 Stage::Aborted(left) => match left.last() {
                     Some(base) => LogFile::TransactionIndex(*base),
                     None => {
-                        self.enter_snapshots();
+                        self.enter_unindexed();
                         continue;
                     }
                 },
+                Stage::Unindexed(segment, _) => LogFile::Log(segment.base),
                 Stage::Snapshot(candidates) => match candidates.last() {
                     Some(offset) => LogFile::Snapshot(*offset),
                     None => {
@@ -237,9 +241,13 @@ impl LogRecovery {
                     }
                     None => {
                         self.distrust_aborted();
-                        self.enter_snapshots();
+                        self.enter_unindexed();
                     }
                 }
+                Ok(())
+            }
+            Stage::Unindexed(segment, behind) => {
+                self.on_unindexed(segment, behind, bytes);
                 Ok(())
             }
             Stage::Snapshot(mut candidates) => {
@@ -279,25 +287,6 @@ impl LogRecovery {
             Stage::Scan(scan) => self.on_scanned(scan, bytes),
             Stage::Done => Ok(()),
         }
-    }
-
-    /// Goes on with the latest snapshot of the producers that can be had.
-    fn enter_snapshots(&mut self) {
-        let of_snapshot = |file: &LogFile| if let LogFile::Snapshot(offset) = file { Some(*offset) } else { None };
-        let mut candidates: Vec<Offset> = self.files.keys().filter_map(of_snapshot).collect();
-        let most = self.point.max(self.start).min(self.indexed_to());
-        candidates.retain(|offset| *offset <= most);
-        self.stage = Stage::Snapshot(candidates);
-    }
-
-    /// Where the first segment begins whose time index was taken away, and which is durable: what else is known of its batches cannot be
-    /// trusted (`compact/swap.rs`).
-    fn indexed_to(&self) -> Offset {
-        let of_log = |file: &LogFile| if let LogFile::Log(base) = file { Some(*base) } else { None };
-        let bases: Vec<Offset> = self.files.keys().filter_map(of_log).collect();
-        let is_missing = |base: Offset| self.files.get(&LogFile::TimeIndex(base)).is_none_or(|len| *len == 0);
-        let found = bases.windows(2).find(|pair| pair[1] <= self.point && is_missing(pair[0]));
-        found.map_or(Offset::MAX, |pair| pair[0])
     }
 
     /// Bytes that are still to be read, at most.

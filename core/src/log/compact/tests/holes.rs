@@ -1,7 +1,7 @@
 //! What a consumer is given of placeholders.
 
 use super::*;
-use crate::log::Read;
+use crate::{log::Read, trace::Event};
 
 /// A follower has in memory what its leader compacted, and may come to lead.
 #[test]
@@ -22,6 +22,31 @@ fn placeholders_in_memory_are_holes_for_a_consumer_but_for_the_last() {
     assert_eq!(ends(broker.log.read_sparse(0, 8, (1 << 20, true))), [0, 4, 7]);
     assert_eq!(ends(broker.log.read_sparse(2, 8, (0, true))), [4]);
     assert_eq!(ends(broker.log.read_sparse(1, 4, (0, true))), [3]);
+}
+
+/// They have no time index, like a segment whose swap was cut short.
+#[test]
+fn emptied_segments_do_not_have_the_others_read_at_a_start() {
+    let mut broker = Broker::new();
+    (0..20).for_each(|_| _ = broker.put(&[("key", Some("value"))], None));
+    (0..200).for_each(|key| _ = broker.put(&[(&key.to_string(), Some("value"))], None));
+    broker.compact().unwrap();
+    assert!(broker.log.segments().take(2).all(Segment::is_emptied));
+    for _ in 0..2 {
+        broker.log.checkpoint(&mut broker.dir, Offset::MAX);
+        broker.dir.checkpoint();
+        assert!(broker.settle());
+    }
+    let reopened = broker.reopened();
+    reopened.assert_whole();
+    assert_eq!(reopened.told(), broker.told());
+    let scanned = reopened.world.trace.since(0).filter_map(|traced| match traced.event {
+        Event::LogRecovered { bytes_scanned, .. } => Some(bytes_scanned),
+        Event::LogMended { why, .. } => panic!("{why:?}"),
+        _ => None,
+    });
+    let (scanned, all) = (scanned.sum::<u64>(), broker.log.segments().map(Segment::size).sum::<u64>());
+    assert!((1..all / 10).contains(&scanned), "{scanned} of {all} bytes");
 }
 
 #[test]

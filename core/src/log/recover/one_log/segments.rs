@@ -124,6 +124,8 @@ impl LogRecovery {
                 let position = segment.rewind(self.read_from);
                 self.enter_scan(segment, len, position);
             }
+            // It is emptied, or the log would be read from here on (`unindexed.rs`).
+            Some(_) if is_durable && times.is_empty() => self.enter_scan(segment, len, 0),
             _ => {
                 self.note_mended(Mended::IndexDamaged);
                 self.enter_scan(segment, len, 0);
