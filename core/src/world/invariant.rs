@@ -249,8 +249,12 @@ impl Invariants {
     fn on_event(&mut self, index: u32, server: &Server, traced: &Traced) {
         let (now, event) = (traced.at, &traced.event);
         let ghosts = &self.ghosts;
-        let watermark = |id| ghosts.get(&(index, id)).map_or(0, Ghost::high_watermark);
-        let result = self.exchanges.on_event(index, now, event, watermark);
+        let led = |id| server.node.as_ref()?.topics()?.partitions.get(id).filter(|partition| partition.is_led());
+        let reach = |id| exchange::Reach {
+            watermark: ghosts.get(&(index, id)).map_or(0, Ghost::high_watermark),
+            stored: led(id).map(|partition| partition.log().committed_end()),
+        };
+        let result = self.exchanges.on_event(index, now, event, reach);
         self.expect(now, result);
         if let Some(mark) = mark::of_event(event) {
             self.mark(mark);

@@ -8,12 +8,12 @@ use std::collections::VecDeque;
 
 use bytes::Bytes;
 
-pub(super) use self::asked::Kept as KeptBatch;
 use self::asked::{Asked, Kept, Replicas};
+pub(super) use self::asked::{Kept as KeptBatch, Reach};
 use super::Checked;
 use crate::{
     config::BrokerConfig,
-    ids::{ConnectionId, Offset, RequestId, TopicPartition},
+    ids::{ConnectionId, RequestId, TopicPartition},
     sorted::{SortedMap, SortedSet},
     time::Instant,
     trace::Event,
@@ -130,13 +130,12 @@ impl Exchanges {
         self.written.retain(|(id, _)| connections.contains_key(id));
     }
 
-    /// `watermark`: what readers may see of a log.
     pub fn on_event(
         &mut self,
         server: u32,
         at: Instant,
         event: &Event,
-        watermark: impl Fn(TopicPartition) -> Offset,
+        reach: impl Fn(TopicPartition) -> Reach,
     ) -> Checked {
         match *event {
             Event::RequestReceived { request, connection, correlation, .. } => {
@@ -165,8 +164,9 @@ impl Exchanges {
                 waiting.for_each(|asked| asked.note_reached(id, from));
             }
             Event::ResponseQueued { request, .. } => {
+                let replicas = self.replicas;
                 if let Some(asked) = self.asked(server, request) {
-                    asked.conclude(at, watermark);
+                    asked.conclude(at, replicas, reach);
                 }
             }
             Event::ConnectionClosed { connection, .. } => self.closed.push(connection),

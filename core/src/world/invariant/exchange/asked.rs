@@ -46,8 +46,17 @@ pub(in crate::world::invariant) struct Kept {
     pub end: Offset,
     /// It was there before.
     pub is_duplicate: bool,
-    /// Readers saw it when the answer was decided, or before.
+    /// It had come as far as was asked when the answer was decided, or before.
     pub is_reached: bool,
+}
+
+/// How far a broker's log has come.
+#[derive(Clone, Copy, Debug, Default)]
+pub(in crate::world::invariant) struct Reach {
+    /// What readers may see.
+    pub watermark: Offset,
+    /// What storage has. `None`: the broker leads it no more, and may have cut it off since.
+    pub stored: Option<Offset>,
 }
 
 /// What replicas change of how a request is answered.
@@ -147,9 +156,13 @@ impl Asked {
     }
 
     /// The answer is decided.
-    pub fn conclude(&mut self, at: Instant, watermark: impl Fn(TopicPartition) -> Offset) {
+    pub fn conclude(&mut self, at: Instant, replicas: Replicas, reach: impl Fn(TopicPartition) -> Reach) {
         self.concluded_at = Some(at);
-        self.kept.iter_mut().for_each(|kept| kept.is_reached |= watermark(kept.id) >= kept.end);
+        let is_leaders_alone = replicas.are_several && matches!(self.wish, Wish::Produce { acks: 1, .. });
+        for kept in &mut self.kept {
+            let Reach { watermark, stored } = reach(kept.id);
+            kept.is_reached |= kept.end <= if is_leaders_alone { stored.unwrap_or(kept.end) } else { watermark };
+        }
     }
 
     /// Readers of a log saw it up to here.
@@ -160,7 +173,6 @@ impl Asked {
 
     pub fn check_answer(&self, frame: &Bytes, replicas: Replicas) -> Checked {
         match self.wish {
-            Wish::Produce { acks: 1, .. } if replicas.are_several => Ok(()),
             Wish::Produce { .. } if !self.kept.is_empty() => self.check_produced(frame),
             Wish::Fetch { patience, bytes_min } => {
                 let Some(told) = self.decode::<FetchResponse>(frame) else { return Ok(()) };

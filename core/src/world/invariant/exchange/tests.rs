@@ -43,7 +43,7 @@ fn asked() -> Exchanges {
             bytes: 0,
             peer: false,
         };
-        exchanges.on_event(0, Instant(20), &received, |_| 0).unwrap();
+        exchanges.on_event(0, Instant(20), &received, |_| Reach::default()).unwrap();
     }
     exchanges
 }
@@ -69,7 +69,7 @@ fn answers_come_once_and_in_order() {
 fn who_waits_leaves_neither_early_nor_late() {
     let parked = Event::RequestParked { request: RequestId(1), why: WaitReason::MoreBytes };
     let expired = Event::RequestReleased { request: RequestId(1), expired: true };
-    let at = |exchanges: &mut Exchanges, at, event| exchanges.on_event(0, Instant(at), event, |_| 0);
+    let at = |exchanges: &mut Exchanges, at, event| exchanges.on_event(0, Instant(at), event, |_| Reach::default());
     let mut exchanges = asked();
     at(&mut exchanges, 1_000, &parked).unwrap();
     assert_eq!(code(at(&mut exchanges, 500_999, &expired)), "P2");
