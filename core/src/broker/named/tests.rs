@@ -197,6 +197,25 @@ fn a_member_has_few_protocols_and_bounded_metadata() {
 }
 
 #[test]
+fn a_leader_hands_out_bounded_assignments() {
+    let error = |members: usize, bytes: usize| {
+        let told: kafka_wire::SyncGroupResponse = answer(
+            (Api::SyncGroup, 3),
+            |asked: &mut kafka_wire::SyncGroupRequest| asked.group_id = "g".into(),
+            |topics, turn, ask, mut asked| {
+                let mut given = kafka_wire::sync_group_request::SyncGroupRequestAssignment::default();
+                given.assignment = vec![0; bytes].into();
+                asked.assignments = vec![given; members];
+                Groups::default().on_sync_group(turn, topics, ask, asked)
+            },
+        );
+        ErrorCode::from_code(told.error_code)
+    };
+    assert_eq!(error(65, 1 << 20), Some(ErrorCode::GroupMaxSizeReached));
+    assert_eq!([error(64, 1 << 20), error(20_000, 4 << 10)], [error(1, 0); 2]);
+}
+
+#[test]
 fn a_member_of_the_consumer_protocol_has_a_bounded_subscription() {
     let error = |names: usize| {
         let sender = Sender { client_id: "c".into(), host: "/h".into() };
