@@ -3,7 +3,11 @@
 //! Two threads do the work, so that neither a slow `fdatasync` nor a full page cache stalls the broker: one writes, in
 //! the order of the calls, the other reads. Their queues are as long as the machine has work in flight: one commit per
 //! log dir, and its loads.
+//!
+//! Only a small commit that appends to open files is done by its caller, as Kafka's handlers do all: to wake a thread and be woken
+//! by it costs more than the copy (decision 35).
 
+mod commits;
 mod complaints;
 mod handles;
 mod reader;
@@ -11,10 +15,9 @@ mod syncs;
 mod writer;
 
 use std::{
-    fs,
-    io::{self, Write},
+    fs, io,
     path::{Path, PathBuf},
-    sync::mpsc,
+    sync::{Arc, Mutex, mpsc},
     thread::JoinHandle,
     time::Instant,
 };
@@ -32,7 +35,7 @@ use rustix::{
     io::Errno,
 };
 
-use self::{complaints::Complaints, reader::Reader, syncs::Syncs, writer::Writer};
+use self::{commits::Commits, complaints::Complaints, reader::Reader, syncs::Syncs, writer::Writer};
 use crate::cpu::CpuClock;
 
 /// Held for as long as a host has the directory open. Its content means nothing.
@@ -45,6 +48,8 @@ const LOST: Errno = Errno::IO;
 /// One directory, open to this host alone.
 #[derive(Debug)]
 pub struct FileStorage {
+    /// Each job has a share of it until it is done: where there is no other, no commit is under way.
+    commits: Arc<Mutex<Commits>>,
     writer: Worker<WriteJob>,
     reader: Worker<ReadJob>,
     cpu_clock: CpuClock,
@@ -68,6 +73,7 @@ impl std::error::Error for CannotOpen {}
 
 #[derive(Debug)]
 struct WriteJob {
+    commits: Arc<Mutex<Commits>>,
     ops: Vec<WriteOp>,
     sync: bool,
     done: oneshot::Sender<Result<(), StorageError>>,
@@ -112,15 +118,13 @@ impl FileStorage {
             }
         }
         let cpu_clock = CpuClock::default();
-        let mut writer = Writer::new(open_root()?, Syncs { cpu_clock: cpu_clock.clone() });
+        let writer = Writer::new(open_root()?, Syncs { cpu_clock: cpu_clock.clone() });
         let reader = Reader::new(open_root()?);
-        let mut complaints = Complaints::of(dir.to_owned());
         Ok(Self {
-            writer: Worker::start("ottla-writer", &cpu_clock, move |WriteJob { ops, sync, done }| {
-                let result = writer.commit(ops, sync);
-                if let Some(line) = result.as_ref().err().and_then(|why| complaints.on_failed(Instant::now(), why)) {
-                    let _ = writeln!(io::stderr(), "{line}");
-                }
+            commits: Arc::new(Mutex::new(Commits::new(writer, Complaints::of(dir.to_owned())))),
+            writer: Worker::start("ottla-writer", &cpu_clock, |WriteJob { commits, ops, sync, done }| {
+                let result = commits.lock().map_or_else(|_| Err(gone()), |mut commits| commits.commit(ops, sync));
+                drop(commits);
                 answer(done, result);
             })
             .map_err(words)?,
@@ -143,7 +147,11 @@ impl FileStorage {
 impl Storage for FileStorage {
     fn commit(&self, ops: Vec<WriteOp>, sync: bool) -> impl Future<Output = Result<(), StorageError>> {
         let (done, result) = oneshot::channel();
-        self.writer.give(WriteJob { ops, sync, done });
+        let idle = (!sync && Arc::strong_count(&self.commits) == 1).then(|| self.commits.lock().ok()).flatten();
+        match idle.filter(|commits| commits.is_light(Instant::now(), &ops)) {
+            Some(mut commits) => answer(done, commits.commit_light(ops)),
+            None => self.writer.give(WriteJob { commits: Arc::clone(&self.commits), ops, sync, done }),
+        }
         async { result.await.unwrap_or_else(|_| Err(gone())) }
     }
 

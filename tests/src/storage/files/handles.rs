@@ -10,7 +10,10 @@ use rustix::{
     io::Errno,
 };
 
-use super::{LOST, syncs::Syncs};
+use super::{
+    LOST,
+    syncs::{Syncs, sync_file},
+};
 use crate::descriptors;
 
 /// Of the descriptors of a process, which several brokers share, each may have one in so many, however few are left.
@@ -52,6 +55,10 @@ impl Handles {
         self.open.get_mut(file).ok_or(Errno::NOENT)
     }
 
+    pub(super) fn has(&self, file: &FileName) -> bool {
+        self.open.contains_key(file)
+    }
+
     pub(super) fn close(&mut self, file: &FileName) {
         self.open.remove(file);
     }
@@ -66,7 +73,7 @@ impl Handles {
     /// Those of them that are not durable yet.
     pub(super) fn sync(&mut self, files: impl IntoIterator<Item = FileName>) -> Result<(), Errno> {
         let written = Vec::from_iter(files.into_iter().filter_map(|file| self.open.remove(&file)));
-        self.syncs.all(&written, |handle| rustix::fs::fdatasync(&handle.fd))
+        self.syncs.all(&written, |handle| sync_file(&handle.fd))
     }
 
     pub(super) fn sync_all(&mut self) -> Result<(), Errno> {

@@ -5,6 +5,11 @@ use std::{
     thread,
 };
 
+// On Apple's systems `fsync` leaves what was written in the drive's cache.
+#[cfg(target_vendor = "apple")]
+pub(super) use rustix::fs::{fcntl_fullfsync as sync_dir, fcntl_fullfsync as sync_file};
+#[cfg(not(target_vendor = "apple"))]
+pub(super) use rustix::fs::{fdatasync as sync_file, fsync as sync_dir};
 use rustix::io::Errno;
 
 use crate::{cpu::CpuClock, descriptors};

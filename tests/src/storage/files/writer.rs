@@ -15,7 +15,12 @@ use rustix::{
     io::Errno,
 };
 
-use super::{LOST, PUT, handles::Handles, is_anothers, refused, syncs::Syncs};
+use super::{
+    LOST, PUT,
+    handles::Handles,
+    is_anothers, refused,
+    syncs::{Syncs, sync_dir, sync_file},
+};
 
 /// Slices handed to one vectored write. The kernel takes 1024.
 const SLICES_MAX: usize = 256;
@@ -67,6 +72,10 @@ impl Writer {
         Self { root, handles, syncs, dirty_dirs: BTreeSet::new(), adopted: None, broken: None }
     }
 
+    pub(super) fn has_open(&self, file: &FileName) -> bool {
+        self.handles.has(file)
+    }
+
     pub(super) fn commit(&mut self, ops: Vec<WriteOp>, sync: bool) -> Result<(), StorageError> {
         if let Some(why) = &self.broken {
             let detail = format!("closed for writing since: {why}");
@@ -94,7 +103,7 @@ impl Writer {
         let mut files = Vec::new();
         self.find_below(String::new(), &mut files)?;
         let flags = OFlags::RDONLY | OFlags::NOFOLLOW | OFlags::CLOEXEC;
-        let sync = |file: &String| rustix::fs::fdatasync(rustix::fs::openat(&self.root, file, flags, Mode::empty())?);
+        let sync = |file: &String| sync_file(rustix::fs::openat(&self.root, file, flags, Mode::empty())?);
         self.syncs.all(&files, sync)?;
         self.sync()?;
         Ok(files.len() as u32)
@@ -326,7 +335,7 @@ impl Writer {
     fn sync(&mut self) -> Result<(), Errno> {
         self.handles.sync_all()?;
         let dirs = Vec::from_iter(std::mem::take(&mut self.dirty_dirs));
-        self.syncs.all(&dirs, |dir| rustix::fs::fsync(self.open_dir(dir)?))
+        self.syncs.all(&dirs, |dir| sync_dir(self.open_dir(dir)?))
     }
 
     fn open_dir(&self, dir: &str) -> Result<OwnedFd, Errno> {
