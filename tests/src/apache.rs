@@ -15,7 +15,7 @@ use ottla_contract::frames;
 
 use crate::{
     client::RawClient,
-    tools::{FOR_SHORT, kafka, run},
+    tools::{FOR_SHORT, kafka, path_property, run},
 };
 
 pub const CLUSTER_ID: &str = "b3R0bGEtdGVzdHMtYXNrLQ";
@@ -76,7 +76,7 @@ impl Apache {
         let dir = tempfile::Builder::new().prefix("apache-kafka-").tempdir().unwrap().keep();
         for (id, lines) in nodes {
             let properties = dir.join(format!("{id}.properties"));
-            fs::write(&properties, format!("node.id={id}\nlog.dirs={}\n{lines}", log_dir(&dir, *id).display()))
+            fs::write(&properties, format!("node.id={id}\nlog.dirs={}\n{lines}", path_property(&log_dir(&dir, *id))))
                 .unwrap();
             let cluster = ["format", "--cluster-id", CLUSTER_ID, "--config"];
             let mut format = kafka(FOR_SHORT, "kafka.tools.StorageTool")?;

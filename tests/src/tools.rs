@@ -106,16 +106,15 @@ fn java(class_path: &[PathBuf], options: &[&str], program: &str) -> Result<Comma
     Ok(command)
 }
 
-/// Where Apache Kafka's jars are, got from Maven Central if need be. `OTTLA_KAFKA_HOME` names another folder to keep them
-/// in, or an unpacked distribution.
+/// Where Apache Kafka's jars are, got from Maven Central if need be. `OTTLA_KAFKA_HOME` names an unpacked distribution
+/// to be used instead.
 fn jars() -> Result<PathBuf, String> {
-    static JARS: LazyLock<Result<PathBuf, String>> = LazyLock::new(|| {
-        let home = std::env::var_os("OTTLA_KAFKA_HOME").map(PathBuf::from);
-        match home.as_ref().map(|home| home.join("libs")) {
+    static JARS: LazyLock<Result<PathBuf, String>> =
+        LazyLock::new(|| match std::env::var_os("OTTLA_KAFKA_HOME").map(|home| Path::new(&home).join("libs")) {
             Some(libs) if libs.is_dir() => Ok(libs),
-            _ => kept(home.unwrap_or_else(|| folder("kafka")), "kafka/pom.xml", fetch_jars),
-        }
-    });
+            Some(libs) => Err(format!("OTTLA_KAFKA_HOME names no Kafka: there is no {}", libs.display())),
+            None => kept(folder("kafka"), "kafka/pom.xml", fetch_jars),
+        });
     JARS.clone()
 }
 
@@ -162,6 +161,15 @@ pub fn kept(
     Ok(home)
 }
 
+/// A path as a value in a file of properties, which Java reads as Latin-1, and from another working directory.
+pub fn path_property(path: &Path) -> String {
+    let escaped = |unit: u16| match u8::try_from(unit) {
+        Ok(byte @ b' '..=b'~') if byte != b'\\' => char::from(byte).to_string(),
+        _ => format!("\\u{unit:04x}"),
+    };
+    std::path::absolute(path).as_deref().unwrap_or(path).to_string_lossy().encode_utf16().map(escaped).collect()
+}
+
 /// Has the doors do a part of a bench (`xtask/src/bench.rs`). Where they cannot they have said why, and this process ends.
 pub fn for_bench(part: &str) {
     let mut cargo = Command::new(env!("CARGO"));
@@ -180,5 +188,16 @@ pub fn found(program: &str, variable: &str, question: &str, package: &str) -> Re
     match Command::new(&path).arg(question).stdin(Stdio::null()).output() {
         Ok(_) => Ok(path),
         Err(_) => Err(format!("`{program}` is missing: install the package {package}")),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn java_is_told_a_whole_path_in_ascii() {
+        assert_eq!(path_property(Path::new("/a b/数\\🐞")), r"/a b/\u6570\u005c\ud83d\udc1e");
+        assert!(path_property(Path::new("data")).starts_with('/'));
     }
 }

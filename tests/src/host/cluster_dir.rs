@@ -17,7 +17,10 @@ use ottla_core::{
 use rustix::fd::OwnedFd;
 
 use super::found_voters::{FoundVoters, log_dir_name};
-use crate::storage::files::{CannotOpen, lock};
+use crate::{
+    storage::files::{CannotOpen, lock},
+    tools::path_property,
+};
 
 /// Who votes, as the command line says it. Other voters would begin a metadata log of their own, in which there are no
 /// topics, and every broker would remove its logs.
@@ -97,6 +100,6 @@ fn properties(id: i32, is_broker: bool, log_dir: &Path, [clients, peers]: [Socke
     format!(
         "process.roles={roles}\nnode.id={id}\nlisteners={door}{LISTENER_NAME}://{peers}\n\
          controller.listener.names={LISTENER_NAME}\nlog.dirs={}\n",
-        log_dir.display()
+        path_property(log_dir)
     )
 }

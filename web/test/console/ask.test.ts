@@ -2,7 +2,7 @@
  * Asks Apache Kafka's tools and the console the same, of brokers on this machine, and keeps the tools' words together with
  * what the console asked and was answered: `fixtures/answers.json`, which the unit tests go by.
  *
- *     OTTLA_HOST=…/ottla-host OTTLA_KAFKA_HOME=…/tools/kafka npx vitest run --config test/console/vitest.config.ts
+ *     OTTLA_HOST=…/ottla-host npx vitest run --config test/console/vitest.config.ts
  */
 
 import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process';
@@ -18,7 +18,8 @@ import { asked, type Answers, type Exchange } from './replay.js';
 
 const TARGET = join(import.meta.dirname, '../../../target');
 const HOST = process.env['OTTLA_HOST'] ?? join(TARGET, 'debug/ottla-host');
-const JARS = process.env['OTTLA_KAFKA_HOME'] ?? join(TARGET, 'tools/kafka');
+const KAFKA_HOME = process.env['OTTLA_KAFKA_HOME'];
+const JARS = KAFKA_HOME === undefined ? join(TARGET, 'tools/kafka') : join(KAFKA_HOME, 'libs');
 const JAVA = [
   '-Xmx256m',
   '-XX:+UseSerialGC',
