@@ -8,11 +8,13 @@ mod ours;
 mod records;
 mod transactions;
 
-use super::{leave_out, table::Table};
+use super::{can_clock_others, leave_out, table::Table};
 
 pub fn measure(table: &mut Table) {
     let brokers = brokers::all();
-    records::measure(table, &brokers);
+    if can_clock_others("clients beside kcat") {
+        records::measure(table, &brokers);
+    }
     transactions::measure(table, &brokers);
     groups::measure(table, &brokers);
 }

@@ -21,6 +21,7 @@ use std::{os::unix::process::CommandExt, path::PathBuf, process::Command};
 use ottla_contract::PlainBroker;
 use ottla_core::host::MemoryStorage;
 use ottla_tests::{
+    cpu,
     host::{Host, Options, StorageOption},
     tools,
 };
@@ -92,6 +93,15 @@ fn leave_out(name: &str, why: &str) {
     println!("{name:<0$}  left out: {why}", table::WIDTH);
 }
 
+/// Whether this system tells what other processes use. If not, the rows are said to be left out.
+fn can_clock_others(rows: &str) -> bool {
+    let is_told = cpu::of_process(std::process::id()).is_some();
+    if !is_told {
+        leave_out(rows, "there is no /proc");
+    }
+    is_told
+}
+
 /// Runs this program again with an allocator that keeps what was freed, so that rounds after the first find memory
 /// that is there. Returns where it already does, or where there is no such allocator to tell.
 fn keep_memory() {
@@ -120,8 +130,10 @@ fn main() {
     }
     throughput::measure(&mut table, Server::Replicated, StorageKind::Memory);
     end_to_end::measure(&mut table, Server::Replicated, StorageKind::Memory);
-    spread::measure(&mut table);
-    idle::measure(&mut table);
+    if can_clock_others("spread, idle") {
+        spread::measure(&mut table);
+        idle::measure(&mut table);
+    }
     compaction::measure(&mut table);
     for storage in [StorageKind::Memory, StorageKind::Files] {
         start::measure(&mut table, storage);

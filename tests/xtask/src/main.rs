@@ -31,12 +31,14 @@ enum Door {
     /// Run the tests, with one summary at the end
     Verify(verify::Options),
     /// Start a broker on loopback; all that follows goes to it
+    #[command(disable_help_flag = true)]
     Host {
         #[arg(trailing_var_arg = true, allow_hyphen_values = true)]
         arguments: Vec<String>,
     },
     /// Run simulated clusters with faults; all that follows goes to the simulator, but for `--mutants [CODE…]`, which
     /// puts old bugs back and has the simulator find them
+    #[command(disable_help_flag = true)]
     Sim {
         #[arg(trailing_var_arg = true, allow_hyphen_values = true)]
         arguments: Vec<String>,

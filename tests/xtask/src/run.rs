@@ -10,7 +10,8 @@ use std::{
 
 /// Where the workspace's `Cargo.toml` is.
 pub fn root() -> PathBuf {
-    let crate_root = PathBuf::from(env!("CARGO_MANIFEST_DIR"));
+    // Cargo does not build this program again in a folder that was moved or copied, but says where it runs it.
+    let crate_root = env::var_os("CARGO_MANIFEST_DIR").map_or_else(|| env!("CARGO_MANIFEST_DIR").into(), PathBuf::from);
     crate_root.ancestors().nth(2).expect("this crate lies two folders below the root").to_owned()
 }
 

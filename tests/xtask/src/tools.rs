@@ -20,6 +20,8 @@ use std::{
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Tool {
     WasmTarget,
+    /// Those of macOS and Windows.
+    OtherTargets,
     NodePackages,
     Chromium,
     Chromedriver,
@@ -59,7 +61,11 @@ impl Toolbox {
 
     fn get_quick_ones(&self, wanted: &BTreeSet<Tool>) {
         if wanted.contains(&Tool::WasmTarget) {
-            self.settle(Tool::WasmTarget, rust::wasm_target().map(|()| PathBuf::new()));
+            self.settle(Tool::WasmTarget, rust::get_target(rust::WASM_TARGET).map(|()| PathBuf::new()));
+        }
+        if wanted.contains(&Tool::OtherTargets) {
+            let got = [rust::MACOS_TARGET, rust::WINDOWS_TARGET].into_iter().try_for_each(rust::get_target);
+            self.settle(Tool::OtherTargets, got.map(|()| PathBuf::new()));
         }
         if wanted.contains(&Tool::Go) {
             self.settle(Tool::Go, go::find());
@@ -103,9 +109,15 @@ impl Toolbox {
 }
 
 impl Tool {
+    /// Without it nothing can be built, on any machine: and it may be this commit that is at fault.
+    pub fn is_essential(self) -> bool {
+        matches!(self, Self::WasmTarget | Self::NodePackages)
+    }
+
     fn variable(self) -> Option<&'static str> {
         match self {
-            Self::WasmTarget | Self::NodePackages | Self::WasmBindgen | Self::WasmPack | Self::ChineseFont => None,
+            Self::WasmTarget | Self::OtherTargets | Self::NodePackages => None,
+            Self::WasmBindgen | Self::WasmPack | Self::ChineseFont => None,
             Self::Chromium => Some("OTTLA_CHROMIUM"),
             Self::Chromedriver => Some("OTTLA_CHROMEDRIVER"),
             Self::Firefox => Some("OTTLA_FIREFOX"),

@@ -57,11 +57,11 @@ pub fn verify(options: &Options) -> ExitCode {
         (_, true) => Effort::Full,
         _ => Effort::Plain,
     };
-    let chosen = suites::chosen(effort, &options.suites);
-    if chosen.is_empty() {
-        eprintln!("no suite has such a name; there are: {}", suites::names(effort).join(", "));
+    if let Err(why) = options.suites.iter().try_for_each(|word| suites::check_word(effort, word)) {
+        eprintln!("{why}");
         return ExitCode::from(crate::REFUSED);
     }
+    let chosen = suites::chosen(effort, &options.suites);
     group::end_all_on_interrupt();
     let start = Instant::now();
     let wanted: BTreeSet<_> = chosen.iter().flat_map(|suite| suite.needs.iter().copied()).collect();

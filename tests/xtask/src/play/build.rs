@@ -47,7 +47,7 @@ pub fn build(is_quick: bool) -> Result<(), String> {
     let start = Instant::now();
     let modules = if is_quick { MODULES.map(|module| Module { profile: QUICK, ..module }) } else { MODULES };
     node::is_there()?;
-    rust::wasm_target()?;
+    rust::get_target(rust::WASM_TARGET)?;
     step(1, "the engine and the Lab for the browser (minutes the first time)");
     side_by_side(modules, Module::compile)?;
     step(2, "npm packages");

@@ -1,4 +1,5 @@
-//! Browsers, a font, clients, Java and Python: from the PATH, or from Debian's packages where we are root and apt-get is there.
+//! Browsers, a font, clients, Java and Python: where their variables say, from the PATH, or from Debian's packages where we are
+//! root and apt-get is there.
 
 use std::{collections::BTreeSet, path::PathBuf, time::Instant};
 
@@ -19,10 +20,18 @@ struct Wanted {
     package: &'static str,
 }
 
+/// On macOS browsers are on no PATH.
+const CHROME_APP: &str = "/Applications/Google Chrome.app/Contents/MacOS/Google Chrome";
+const FIREFOX_APP: &str = "/Applications/Firefox.app/Contents/MacOS/firefox";
+
 const ALL: &[Wanted] = &[
-    Wanted { tool: Tool::Chromium, programs: &["chromium", "chromium-browser", "google-chrome"], package: "chromium" },
+    Wanted {
+        tool: Tool::Chromium,
+        programs: &["chromium", "chromium-browser", "google-chrome", CHROME_APP],
+        package: "chromium",
+    },
     Wanted { tool: Tool::Chromedriver, programs: &["chromedriver"], package: "chromium-driver" },
-    Wanted { tool: Tool::Firefox, programs: &["firefox-esr", "firefox"], package: "firefox-esr" },
+    Wanted { tool: Tool::Firefox, programs: &["firefox-esr", "firefox", FIREFOX_APP], package: "firefox-esr" },
     Wanted { tool: Tool::ChineseFont, programs: &[], package: "fonts-wqy-microhei" },
     Wanted { tool: Tool::Kcat, programs: &["kcat", "kafkacat"], package: "kcat" },
     Wanted { tool: Tool::Java, programs: &["java"], package: "openjdk-17-jdk-headless" },
@@ -61,7 +70,8 @@ impl Wanted {
         if self.tool == Tool::ChineseFont {
             return has_chinese_font().then(PathBuf::new);
         }
-        let found = self.programs.iter().find_map(|program| path::find(program))?;
+        let named = self.tool.variable().and_then(|variable| std::env::var(variable).ok());
+        let found = named.as_deref().iter().chain(self.programs).find_map(|program| path::find(program))?;
         if self.tool == Tool::Java {
             let version = run::output(&mut run::command(&found, &["-version"]))?;
             java_release(&version).filter(|release| *release >= OLDEST_JAVA)?;

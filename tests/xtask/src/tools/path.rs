@@ -21,7 +21,7 @@ pub fn with_ours() -> OsString {
     env::join_paths(all).unwrap_or(theirs)
 }
 
-/// The program of that name, as the caller's PATH has it.
+/// The program of that name, as the caller's PATH has it. A whole path stands for itself.
 pub fn find(name: &str) -> Option<PathBuf> {
     let dirs = env::var_os("PATH")?;
     env::split_paths(&dirs).find_map(|dir| in_folder(&dir, name))

@@ -1,19 +1,21 @@
-//! The browser's target for rustc.
+//! Targets for rustc beside this machine's.
 
 use std::{env, ffi::OsString, path::PathBuf, process::Command};
 
 use crate::run;
 
 pub const WASM_TARGET: &str = "wasm32-unknown-unknown";
+pub const MACOS_TARGET: &str = "aarch64-apple-darwin";
+pub const WINDOWS_TARGET: &str = "x86_64-pc-windows-gnu";
 
 /// Fetched when it is missing. Where there is no rustup, the toolchain must have brought it.
-pub fn wasm_target() -> Result<(), String> {
-    if library_is_there() {
+pub fn get_target(target: &str) -> Result<(), String> {
+    if library_is_there(target) {
         return Ok(());
     }
-    println!("getting the Rust target {WASM_TARGET}");
-    run::succeeds(&mut run::command("rustup", &["target", "add", WASM_TARGET]))
-        .map_err(|why| format!("the Rust target {WASM_TARGET} is missing and rustup does not get it: {why}"))
+    println!("getting the Rust target {target}");
+    run::succeeds(&mut run::command("rustup", &["target", "add", target]))
+        .map_err(|why| format!("the Rust target {target} is missing and rustup does not get it: {why}"))
 }
 
 /// Has cargo compile a module as it is shipped, whatever `RUSTFLAGS` say: with SIMD, which moves values in fewer instructions
@@ -32,7 +34,7 @@ pub fn as_shipped(command: &mut Command) {
     command.env("CARGO_ENCODED_RUSTFLAGS", flags);
 }
 
-fn library_is_there() -> bool {
-    let arguments = ["--print", "target-libdir", "--target", WASM_TARGET];
+fn library_is_there(target: &str) -> bool {
+    let arguments = ["--print", "target-libdir", "--target", target];
     run::output(&mut run::command("rustc", &arguments)).is_some_and(|dir| std::path::Path::new(dir.trim()).is_dir())
 }

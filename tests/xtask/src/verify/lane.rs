@@ -55,7 +55,8 @@ fn left_out(context: &Context<'_>, suite: &Suite, ended: &[Ended]) -> Option<Ver
         println!("── {} waits for its tools", suite.name);
     }
     if let Err(missing) = context.toolbox.wait(suite.needs) {
-        return Some(without(missing, context.must_all_be_there && !suite.is_optional));
+        let is_unbuilt = suite.needs.iter().any(|&tool| tool.is_essential() && context.toolbox.path_of(tool).is_none());
+        return Some(without(missing, is_unbuilt || context.must_all_be_there && !suite.is_optional));
     }
     let before = ended.iter().find(|ended| Some(ended.name) == suite.after)?;
     (before.verdict != Verdict::Passed).then(|| Verdict::LeftOut(format!("there is no {} to run on", before.name)))
@@ -133,6 +134,15 @@ mod tests {
     fn a_missing_tool_is_a_failure_only_where_all_must_be_there() {
         assert_eq!(without("kcat is missing".to_owned(), false), Verdict::LeftOut("kcat is missing".to_owned()));
         assert_eq!(without("kcat is missing".to_owned(), true), Verdict::Failed("kcat is missing".to_owned()));
+    }
+
+    #[test]
+    fn packages_that_do_not_install_fail_everybody() {
+        let toolbox = Toolbox::default();
+        let context = Context { toolbox: &toolbox, effort: Effort::Fast, must_all_be_there: false };
+        toolbox.settle(Tool::NodePackages, Err("a broken lock".to_owned()));
+        let verdict = left_out(&context, named(&suites::all(Effort::Fast), "web unit"), &[]);
+        assert_eq!(verdict, Some(Verdict::Failed("a broken lock".to_owned())));
     }
 
     #[test]

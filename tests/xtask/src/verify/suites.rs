@@ -77,6 +77,7 @@ const ALL: &[Suite] = {
         Suite::new("mutants", Cargo, Full, Programs(mutants)),
         Suite::new("worlds", Cargo, Plain, Programs(of_worlds)),
         Suite::new("clippy for wasm", Cargo, Plain, Programs(clippy_for_wasm)).needs(&[Tool::WasmTarget]),
+        Suite::new("other systems", Cargo, Full, Programs(clippy_for_other_systems)).needs(&[Tool::OtherTargets]),
         Suite::new("kcat", Cargo, Plain, Programs(with_kcat)).needs(&[Tool::Kcat]),
         Suite::new("Python's clients", Cargo, Plain, Programs(with_python)).needs(&[Tool::Python]),
         Suite::new("kafkajs", Cargo, Plain, Programs(with_kafkajs)).needs(&[Tool::NodePackages]),
@@ -120,7 +121,18 @@ pub fn chosen(effort: Effort, words: &[String]) -> Vec<Suite> {
     all.iter().copied().filter(|suite| is_named(suite) || is_needed(suite)).collect()
 }
 
-pub fn names(effort: Effort) -> Vec<&'static str> {
+/// # Errors
+/// No suite has the word in its name.
+pub fn check_word(effort: Effort, word: &str) -> Result<(), String> {
+    match ALL.iter().filter(|suite| suite.name.contains(word)).map(|suite| suite.from).min() {
+        Some(from) if from <= effort => Ok(()),
+        Some(Effort::Full) => Err(format!("\"{word}\" is run with --full only")),
+        Some(_) => Err(format!("\"{word}\" is not run with --fast")),
+        None => Err(format!("no suite has \"{word}\" in its name; there are: {}", names(effort).join(", "))),
+    }
+}
+
+fn names(effort: Effort) -> Vec<&'static str> {
     all(effort).iter().map(|suite| suite.name).collect()
 }
 
@@ -146,6 +158,15 @@ fn clippy_for_wasm(_: &Toolbox, _: Effort) -> Result<Vec<Command>, String> {
         run::cargo(&["clippy", "--package", "ottla-js", "--package", "ottla-wasm", "--package", "ottla-lab"]);
     wasm.args(["--all-targets", "--target", rust::WASM_TARGET, "--", "--deny", "warnings"]);
     Ok(vec![libraries, wasm])
+}
+
+/// All of it is for macOS too, and for Windows what builds and serves the page. Nothing is linked, let alone run.
+fn clippy_for_other_systems(_: &Toolbox, _: Effort) -> Result<Vec<Command>, String> {
+    let mut macos = run::cargo(&["clippy", "--workspace", "--all-targets", "--target", rust::MACOS_TARGET]);
+    macos.args(WITHOUT_BROWSERS).args(["--", "--deny", "warnings"]);
+    let mut windows = run::cargo(&["clippy", "--package", "xtask", "--package", "xtask-page"]);
+    windows.args(["--target", rust::WINDOWS_TARGET, "--", "--deny", "warnings"]);
+    Ok(vec![macos, windows])
 }
 
 /// All but the target `real`, which asks programs of others and is split into suites by what they need.
@@ -315,6 +336,13 @@ mod tests {
             |word: &str| chosen(Effort::Plain, &[word.to_owned()]).iter().map(|suite| suite.name).collect::<Vec<_>>();
         assert_eq!(of("Firefox"), [DIGESTS, "wasm in Firefox", PAGE, "web in Firefox"]);
         assert_eq!(of("kcat"), ["kcat"]);
+    }
+
+    #[test]
+    fn a_word_that_would_run_nothing_is_refused() {
+        assert_eq!(check_word(Effort::Full, "mutants"), Ok(()));
+        assert!(check_word(Effort::Plain, "mutants").is_err_and(|why| why.contains("--full")));
+        assert!(check_word(Effort::Full, "chromium").is_err_and(|why| why.contains("web in Chromium")));
     }
 
     #[test]
