@@ -439,12 +439,22 @@ fn with_unread_answer() -> (Program, RawClient) {
 #[test]
 fn answers_that_nobody_reads_are_bounded_for_all_connections_together() {
     let (program, mut modest) = with_unread_answer();
-    let mut greedy: Vec<_> = (0..16).map(|_| program.connect()).collect();
+    // They share their records, and so may be 8 GiB.
+    let mut greedy: Vec<_> = (0..128).map(|_| program.connect()).collect();
     for client in &mut greedy {
         client.send(&frames::fetch(3, ALL).repeat(10)).unwrap();
     }
     assert!(greedy.iter_mut().any(|client| (0..10).any(|_| client.receive().is_err())));
     assert_eq!(frames::fetched(modest.receive().unwrap()).error, 0);
+}
+
+#[test]
+fn a_hundred_readers_of_the_same_records_all_get_them() {
+    let (program, _) = with_unread_answer();
+    let mut readers: Vec<_> = (0..100).map(|_| program.connect()).collect();
+    readers.iter_mut().for_each(|client| client.send(&frames::fetch(3, ALL)).unwrap());
+    // The newest would be given up last.
+    assert!(readers.iter_mut().rev().step_by(11).all(|client| client.receive().is_ok()));
 }
 
 #[test]

@@ -1,7 +1,7 @@
 //! One connection: a task that reads, a task that writes what could not be written at once.
 
 use std::{
-    cell::{Cell, RefCell},
+    cell::{Cell, Ref, RefCell},
     collections::VecDeque,
     io::{self, ErrorKind, IoSlice},
     time::Duration,
@@ -70,6 +70,10 @@ impl Connection {
             reader: Notify::new(),
             writer: Notify::new(),
         }
+    }
+
+    pub(super) fn unsent(&self) -> Ref<'_, VecDeque<Bytes>> {
+        self.unsent.borrow()
     }
 
     pub(super) fn unsent_bytes(&self) -> u64 {

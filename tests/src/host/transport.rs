@@ -32,6 +32,8 @@ use crate::descriptors::is_needed_for_files;
 
 /// Connections at once. One more is closed as soon as it is there.
 const CONNECTIONS_MAX: usize = 4096;
+/// Beyond those, for other brokers alone: clients must not keep followers out.
+const PEERS_SPARE: usize = 256;
 /// Rest after a connection could not be taken: this process has no file descriptor left.
 const ACCEPT_RETRY: Duration = Duration::from_millis(100);
 const DIAL_TIMEOUT: Duration = Duration::from_secs(10);
@@ -70,7 +72,7 @@ impl<Call: 'static> HostTransport<Call> {
     pub async fn accept(&self, listener: TcpListener, kind: Listener) {
         loop {
             match listener.accept().await {
-                Ok((stream, _)) if self.0.open.borrow().len() >= CONNECTIONS_MAX || is_needed_for_files(&stream) => {}
+                Ok((stream, _)) if !self.has_room(kind) || is_needed_for_files(&stream) => {}
                 Ok((stream, peer)) => {
                     let peer = peer.to_string();
                     self.open(stream, |connection| Input::Opened { connection, listener: kind, peer });
@@ -83,7 +85,7 @@ impl<Call: 'static> HostTransport<Call> {
     /// The same of connections that neighbours make.
     pub(super) async fn accept_neighbours(&self, mut door: OpenDoor) {
         while let Some(end) = door.accept().await {
-            if self.0.open.borrow().len() < CONNECTIONS_MAX {
+            if self.has_room(Listener::Broker) {
                 let peer = format!("{}:{}", Ipv4Addr::LOCALHOST, door.port);
                 self.open_neighbour(end, |connection| Input::Opened { connection, listener: Listener::Broker, peer });
             }
@@ -99,6 +101,10 @@ impl<Call: 'static> HostTransport<Call> {
             }
         })
         .await;
+    }
+
+    fn has_room(&self, at: Listener) -> bool {
+        self.0.open.borrow().len() < CONNECTIONS_MAX + if at == Listener::Broker { PEERS_SPARE } else { 0 }
     }
 
     fn open(&self, stream: TcpStream, first: impl FnOnce(ConnectionId) -> Input<Call>) {
