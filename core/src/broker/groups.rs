@@ -40,7 +40,7 @@ impl Groups {
     /// # Errors
     /// `UnsupportedVersion` in a cluster that has turned the consumer protocol off.
     pub(super) fn check_consumer_protocol(topics: &Topics) -> Result<(), ErrorCode> {
-        match topics.catalog.image().is_some_and(|image| image.feature_level(GROUP_VERSION) == 0) {
+        match topics.catalog.feature_level(GROUP_VERSION) == 0 {
             true => Err(ErrorCode::UnsupportedVersion),
             false => Ok(()),
         }

@@ -27,7 +27,8 @@ use crate::{
     wire::Api,
 };
 
-/// With more bytes than this waiting for storage, handlers rest: the request queue fills, and reading stops.
+/// With more bytes than this waiting for storage, Produces stay in the request queue: it fills, and reading stops. Others pass them, or
+/// a slow disk would cost members their sessions; some of those write too, so at twice as much none does.
 const QUEUED_BYTES_MAX: u64 = 64 * 1024 * 1024;
 
 /// What every slot works on, and when that is done.
@@ -37,7 +38,7 @@ pub(super) struct Handlers {
 }
 
 impl Handlers {
-    /// Free slots take requests, unless storage is behind.
+    /// Free slots take requests, as far as storage keeps up.
     pub fn take_requests(
         &mut self,
         turn: &mut Turn<'_>,
@@ -50,12 +51,14 @@ impl Handlers {
         if self.slots.len() < count {
             self.slots.resize(count, None);
         }
-        let is_resting = is_storage_behind(topics);
+        let is_resting = topics.dir.queued_bytes() > 2 * QUEUED_BYTES_MAX;
+        // P1: a connection that has a Produce in hand has nothing but Produces.
+        let may_go = |request: &Request| request.ask.api != Api::Produce || !is_storage_behind(topics);
         for (slot, handler) in self.slots.iter_mut().take(count).zip(0..) {
             if slot.is_some() || is_resting {
                 continue;
             }
-            let Some(request) = queue.pop() else { break };
+            let Some(request) = queue.take_first(may_go) else { break };
             turn.note(Event::RequestDequeued { request: request.ask.request, handler });
             *slot = Some((now + stages.handle.draw(turn.rng), request));
         }

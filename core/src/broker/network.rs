@@ -5,6 +5,8 @@
 //! Kafka keeps one request of a connection in hand. Here a Produce may follow while Produces before it are in hand, up to
 //! `requests_in_hand_max`; appends and answers keep their order. Memory of requests is bounded (`network/room.rs`): what has its
 //! room keeps it, unless others wait long for that. And so is what one connection is answered at one moment.
+//!
+//! Differs from Kafka: a peer that closes its half of a connection gets no more answers, and a connection whose request waits is not idle.
 
 mod audit;
 mod connection;
@@ -130,10 +132,10 @@ impl Network {
     }
 
     /// The peer closed it. Who produces with acks=0 does so as soon as all is written, so those requests go on (KAFKA-3703), up to
-    /// the first that wants an answer.
+    /// the first that wants an answer and is no Metadata, which it asks for in between.
     pub fn on_closed(&mut self, turn: &mut Turn<'_>, id: ConnectionId) {
         let Some(connection) = self.connections.get_mut(&id) else { return };
-        connection.is_left = connection.has_more() && !connection.wants_answer();
+        connection.is_left = connection.has_more() && !connection.needs_peer();
         if connection.is_left { self.make_runnable(id) } else { self.forget_left(turn, id) }
     }
 
@@ -215,7 +217,7 @@ impl Network {
         let connection = self.connections.get_mut(&id)?;
         connection.is_runnable = false;
         match connection.next(turn, bytes_max, self.requests_in_hand_max, &mut self.room) {
-            Next::Request(_) if connection.is_left && connection.wants_answer() => self.forget_left(turn, id),
+            Next::Request(_) if connection.is_left && connection.needs_peer() => self.forget_left(turn, id),
             Next::Nothing if connection.is_left => self.forget_left(turn, id),
             Next::Request(request) => {
                 self.make_runnable(id);
@@ -246,6 +248,7 @@ impl Network {
     pub fn answer(&mut self, turn: &mut Turn<'_>, id: ConnectionId, request: RequestId, frame: Option<Frame>) {
         let Some(connection) = self.connections.get_mut(&id) else { return };
         let processor = connection.processor;
+        let frame = frame.filter(|_| !connection.is_left);
         connection.set_answer(request, frame.map_or(Answer::Nothing, Answer::Frame));
         while let Some((request, bytes, answer)) = connection.next_answer() {
             self.room.bytes -= bytes;

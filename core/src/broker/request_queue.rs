@@ -49,7 +49,7 @@ impl RequestQueue {
         self.waiting.retain(|request| request.ask.connection != connection);
     }
 
-    pub fn pop(&mut self) -> Option<Request> {
-        self.waiting.pop_front()
+    pub fn take_first(&mut self, may_go: impl Fn(&Request) -> bool) -> Option<Request> {
+        self.waiting.remove(self.waiting.iter().position(may_go)?)
     }
 }

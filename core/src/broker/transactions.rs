@@ -55,7 +55,7 @@ impl Transactions {
 
     /// What the cluster has agreed on, which may be something else at any time.
     pub(super) fn note_version(&mut self, topics: &Topics) {
-        let is_bumping = topics.catalog.image().is_some_and(|image| image.feature_level(TRANSACTION_VERSION) >= 2);
+        let is_bumping = topics.catalog.feature_level(TRANSACTION_VERSION) >= 2;
         self.coordinators_mut().for_each(|(_, coordinator)| coordinator.set_bumping(is_bumping));
     }
 

@@ -45,7 +45,7 @@ pub fn supported_features() -> Vec<SupportedFeature> {
 }
 
 /// The levels that a new cluster begins with, `metadata.version` first.
-pub(super) fn default_levels() -> impl Iterator<Item = (&'static str, i16)> {
+pub(super) fn default_levels<'a>() -> impl Iterator<Item = (&'a str, i16)> {
     FEATURES.iter().map(|feature| (feature.name, feature.max))
 }
 

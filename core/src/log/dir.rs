@@ -265,7 +265,7 @@ impl LogDir {
         self.in_flight.is_none() && self.queue.iter().all(Gathered::is_empty) && self.cuts.is_empty()
     }
 
-    /// Bytes that wait for a commit or are in one; handlers rest while it is above their bound.
+    /// Bytes that wait for a commit or are in one; Produces wait while it is above the handlers' bound.
     pub fn queued_bytes(&self) -> u64 {
         self.queued_bytes
     }

@@ -122,8 +122,10 @@ fn acks_0_is_never_answered_and_a_refusal_ends_the_connection() {
 fn what_was_sent_with_acks_0_is_kept_after_its_producer_has_left() {
     let slow = Span { min: 10_000, max: 10_000 };
     let unheard = |value| produce(5, 0, value);
-    let cases: [(&[Bytes], &[&str]); 4] = [
+    let cases: [(&[Bytes], &[&str]); 6] = [
         (&[unheard("a")], &["a"]),
+        (&[frames::metadata(6, "t", false), unheard("a")], &["a"]),
+        (&[unheard("a"), frames::metadata(6, "t", false), unheard("b")], &["a", "b"]),
         (&[unheard("a"), unheard("b"), unheard("c")], &["a", "b", "c"]),
         (&[unheard("a"), unheard("b"), unheard("cut").slice(..30)], &["a", "b"]),
         (&[unheard("a"), unheard("b"), produce(6, 1, "never answered"), unheard("behind it")], &["a", "b"]),

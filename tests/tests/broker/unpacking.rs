@@ -172,6 +172,17 @@ fn with_storage_behind() -> Driven<Node> {
 }
 
 #[test]
+fn while_storage_is_behind_others_pass_a_produce() {
+    let mut broker = with_storage_behind();
+    let [producer, other] = [30, 31].map(|connection| broker.open(connection));
+    broker.send(producer, &produce(1, 1, "waits"));
+    broker.send(other, &frames::api_versions(2));
+    assert_eq!((appended(&broker), broker.receive(other).is_some()), (8 * 40, true));
+    broker.release();
+    assert!(broker.receive(producer).is_some());
+}
+
+#[test]
 fn the_line_goes_on_when_storage_has_caught_up_and_no_time_out_has_run_in_it() {
     let mut broker = with_storage_behind();
     broker.wait(11 * LONG);

@@ -14,8 +14,7 @@
 //! - 1 throttle time · 3 flexible, client software, features · 5 cluster and node that the client means (KIP-1242)
 //!
 //! Differs from Kafka
-//! - Features that are not built are not told (`controller/features.rs`). A broker on its own tells none: it has no metadata
-//!   log whose format could have a level.
+//! - Features that are not built are not told (`controller/features.rs`).
 
 use kafka_wire::{
     ApiVersionsRequest, ApiVersionsResponse,
@@ -29,7 +28,7 @@ use crate::{
         Topics,
         peer::{KRAFT_VERSIONS, features_up_to},
     },
-    controller::Image,
+    controller::catalog::Catalog,
     effect::Listener,
     error::ErrorCode,
     trace::event::CloseReason,
@@ -65,11 +64,10 @@ impl Topics {
             response.error_code = ask.refuse(turn, ErrorCode::RebootstrapRequired);
         } else {
             response.api_keys = served_at(ask.listener);
-            if let Some(image) = self.catalog.image() {
-                response.supported_features = supported(ask.version);
-                response.finalized_features = finalized(image, self.catalog.kraft_version);
-                response.finalized_features_epoch = self.catalog.image_end() - 1;
-            }
+            response.supported_features = supported(ask.version);
+            response.finalized_features = finalized(&self.catalog);
+            // Clients believe no levels of a negative epoch.
+            response.finalized_features_epoch = self.catalog.image().map_or(0, |_| self.catalog.image_end() - 1);
         }
         ask.reply(&response)
     }
@@ -93,10 +91,9 @@ fn supported(version: i16) -> Vec<SupportedFeatureKey> {
 }
 
 /// `kraft.version` is told from 1 on.
-fn finalized(image: &Image, kraft_version: i16) -> Vec<FinalizedFeatureKey> {
-    let kraft = (kraft_version > 0).then_some((KRAFT_VERSION, kraft_version));
-    let levels = image.features().iter().map(|(name, level)| (&**name, *level));
-    let told = levels.chain(kraft).map(|(name, level)| {
+fn finalized(catalog: &Catalog) -> Vec<FinalizedFeatureKey> {
+    let kraft = (catalog.kraft_version > 0).then_some((KRAFT_VERSION, catalog.kraft_version));
+    let told = catalog.feature_levels().chain(kraft).map(|(name, level)| {
         let mut told = FinalizedFeatureKey::default();
         told.name = StrBytes::from(name);
         (told.min_version_level, told.max_version_level) = (level, level);
@@ -129,6 +126,7 @@ mod tests {
     use super::*;
     use crate::{
         broker::tests::TestBroker,
+        controller::Image,
         decider::Decided,
         record::internal::metadata::{FeatureLevelRecord, MetadataRecord},
     };
@@ -158,9 +156,15 @@ mod tests {
     }
 
     #[test]
+    fn a_broker_on_its_own_is_at_the_levels_of_a_new_cluster() {
+        let (_, told, epoch) = features(&mut TestBroker::new(), 4);
+        assert!(told.contains(&("transaction.version".to_owned(), 2, 2)), "{told:?}");
+        assert_eq!((told.len(), epoch), (4, 0));
+    }
+
+    #[test]
     fn features_are_told_as_of_the_metadata_log() {
         let mut broker = TestBroker::new();
-        assert_eq!(features(&mut broker, 4), (vec![], vec![], -1));
         broker.topics.enter_cluster();
         let mut image = Image::default();
         let (name, feature_level): (Arc<str>, i16) = ("metadata.version".into(), 33);

@@ -15,7 +15,6 @@
 //!
 //! Differs from Kafka
 //! - Kafka tells COORDINATOR_LOAD_IN_PROGRESS while it gets a block; here an idempotent producer's request waits for it.
-//! - A broker on its own is as Kafka with `transaction.version` 1: it fences a producer whose transaction it has aborted for it.
 //! - A producer that names an earlier epoch when the epochs are used up is answered as ever; Kafka says UNKNOWN_SERVER_ERROR.
 //! - With too few in-sync replicas of `__transaction_state` the new epoch is written all the same, and counts once more are back,
 //!   though the request has failed; Kafka writes nothing then.

@@ -23,7 +23,7 @@
 //!   horizon, an idempotent batch without an epoch, bytes behind the batch. INVALID_TIMESTAMP for a batch that says to
 //!   have the time of its append on a topic that keeps its producers'.
 //! - MESSAGE_TOO_LARGE also for a batch whose records are more than 64 MiB, or more than a million with their headers, for
-//!   zstd above level 19, and for more than 65,536 blocks of gzip or zstd.
+//!   more than 8 MiB in zstd above level 19, and for more than 65,536 blocks of gzip or zstd.
 //! - Compressed batches may wait for their turn in `wait/unpacking`, where in Kafka each request has a thread.
 //! - Once `compression.type` has made a request's batches 32 MiB larger, its other compressed ones are REQUEST_TIMED_OUT and not kept.
 //!   With acks=0 nobody sends them again.

@@ -10,7 +10,7 @@
 //! - 1 kinds of downgrade, `validate_only` (KIP-778) · 2 no result for each feature
 //!
 //! Differs from Kafka
-//! - A broker on its own has no features (UNSUPPORTED_VERSION). `kraft.version` is changed by a request of its own.
+//! - A broker on its own keeps its levels (UNSUPPORTED_VERSION). `kraft.version` is changed by a request of its own.
 
 use kafka_wire::{UpdateFeaturesRequest, UpdateFeaturesResponse, update_features_response::UpdatableFeatureResult};
 use kafka_wire_core::StrBytes;

@@ -55,7 +55,7 @@ pub(super) struct Connection {
     /// When it last had a whole request, or an answer. Bytes that never make a frame do not keep it alive.
     pub last_active: Instant,
     pub is_paused: bool,
-    /// Its peer has closed it, and had sent requests before that which ask for no answer.
+    /// Its peer has closed it, and had sent requests before that which go on without it.
     pub is_left: bool,
     /// It is in the network's line of runnable ones.
     pub is_runnable: bool,
@@ -117,9 +117,9 @@ impl Connection {
         !self.in_hand.is_empty() || self.held.is_some() || self.buffered() > 0
     }
 
-    /// Whether anything but Produces with acks=0 is in hand.
-    pub fn wants_answer(&self) -> bool {
-        self.in_hand.iter().any(|request| request.wants_answer)
+    /// Whether something is in hand that a producer with acks=0 would not leave behind.
+    pub fn needs_peer(&self) -> bool {
+        self.in_hand.iter().any(|request| request.wants_answer && request.api != Api::Metadata)
     }
 
     /// Requests in hand that have no answer yet.

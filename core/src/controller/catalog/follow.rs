@@ -5,7 +5,10 @@ use std::sync::Arc;
 use super::{Catalog, Change, Topic};
 use crate::{
     config::{BrokerConfig, TopicConfig, topic::is_internal},
-    controller::image::{BrokerRegistration, ConfigResource, Image, PartitionRegistration, TopicRegistration},
+    controller::{
+        features::default_levels,
+        image::{BrokerRegistration, ConfigResource, Image, PartitionRegistration, TopicRegistration},
+    },
     effect::Address,
     ids::*,
     sorted::SortedMap,
@@ -52,6 +55,18 @@ impl Catalog {
     /// `None`: this broker is on its own.
     pub fn image(&self) -> Option<&Image> {
         self.followed.as_ref().map(|followed| &followed.image)
+    }
+
+    /// Every feature that has a level. A broker on its own stays at those that a new cluster begins with.
+    pub fn feature_levels(&self) -> impl Iterator<Item = (&str, i16)> {
+        let followed = self.image().into_iter().flat_map(|image| image.features().iter());
+        let own = default_levels().filter(|_| self.followed.is_none());
+        followed.map(|(name, level)| (&**name, *level)).chain(own)
+    }
+
+    /// 0 where it has none.
+    pub fn feature_level(&self, feature: &str) -> i16 {
+        self.feature_levels().find(|(name, _)| *name == feature).map_or(0, |(_, level)| level)
     }
 
     /// Offset after the last record that `image` has; 0 where there is none.

@@ -1,4 +1,6 @@
-//! Zstandard. A frame that wants a larger window than the usual levels write is too large, whatever it holds.
+//! Zstandard. A frame that wants a larger window than the usual levels write may hold no more than that window.
+
+use std::io::Read;
 
 use ruzstd::{
     decoding::{BlockDecodingStrategy, FrameDecoder, errors::FrameDecoderError},
@@ -10,6 +12,11 @@ use crate::record::BatchError;
 
 /// RFC 8878 asks every decoder for this much; zstd's levels up to 19 write no more.
 const WINDOW_BYTES_MAX: u64 = 8 << 20;
+/// The same as a frame says it, and the 128 MiB of level 22, beyond which Kafka reads none.
+const WINDOW_USUAL: u8 = 13 << 3;
+const WINDOW_WIDEST: u8 = 17 << 3;
+/// The frame names no window: its size stands for that.
+const WHOLE_FLAG: u8 = 0x20;
 const RESERVED_FLAG: u8 = 8;
 /// With any of these a frame says how much it holds.
 const SIZE_FLAGS: u8 = 0xe0;
@@ -64,11 +71,17 @@ fn append_frame(
     decoder: &mut FrameDecoder,
     rest: &mut &[u8],
     all: &mut Vec<u8>,
-    bytes_max: usize,
+    mut bytes_max: usize,
     blocks: &mut Blocks,
 ) -> Result<(), BatchError> {
-    let (start, flags) = (all.len(), *rest.get(4).ok_or(BatchError::Compressed)?);
-    decoder.init(&mut *rest).map_err(|why| match why {
+    let mut head: [u8; HEAD.len()] = take_array(rest)?;
+    let (start, [.., flags, window]) = (all.len(), head);
+    // The Java client names its level's window however little it sends, and the library would fill all of it unseen.
+    if flags & WHOLE_FLAG == 0 && (WINDOW_USUAL + 1..=WINDOW_WIDEST).contains(&window) {
+        head[HEAD.len() - 1] = WINDOW_USUAL;
+        bytes_max = bytes_max.min(start + WINDOW_BYTES_MAX as usize);
+    }
+    decoder.init(head.chain(&mut *rest)).map_err(|why| match why {
         FrameDecoderError::WindowSizeTooBig { .. } => BatchError::TooLarge,
         _ => BatchError::Compressed,
     })?;
@@ -101,6 +114,19 @@ mod tests {
         block.copy_within(to - 20_000..to - 19_995, to);
         block.extend((0..=BLOCK_BYTES).map(|_| rng.below(255) as u8));
         block
+    }
+
+    #[test]
+    fn a_frame_of_the_highest_levels_is_read_as_far_as_the_usual_window_goes() {
+        let read = |window, len: u64| {
+            let mut frame = compress(&vec![7; len as usize], usize::MAX);
+            frame[HEAD.len() - 1] = window;
+            Compression::Zstd.decompress(&frame, 64 << 20).map(|plain| plain.len() as u64)
+        };
+        assert_eq!(read(WINDOW_WIDEST, WINDOW_BYTES_MAX), Ok(WINDOW_BYTES_MAX));
+        assert_eq!(read(WINDOW_WIDEST, WINDOW_BYTES_MAX + 1), Err(BatchError::TooLarge));
+        assert_eq!(read(WINDOW_USUAL, WINDOW_BYTES_MAX + 1), Ok(WINDOW_BYTES_MAX + 1));
+        assert_eq!(read(WINDOW_WIDEST + 1, 1), Err(BatchError::TooLarge));
     }
 
     #[test]

@@ -28,7 +28,6 @@ fn the_java_client_sees_what_it_sees_of_apache_kafka() {
     let [ours, older] = [(); 2].map(|()| Program::start(HOST, &["--brokers", "3", "--port", "0"]));
     // Before KIP-890 a producer kept its epoch, and added partitions itself.
     Tool::Features.said(older.addresses()[0], &["downgrade", "--feature", "transaction.version=1"]);
-    // One broker on its own has no features to tell.
     let alone = Program::start(HOST, &["--port", "0"]);
     let asked =
         [(apache_cluster()[0], "3"), (ours.addresses()[0], "3"), (older.addresses()[0], "3"), (alone.address(), "1")];
