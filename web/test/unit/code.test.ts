@@ -2,6 +2,7 @@ import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { fromVisitor, SAID_MAX, UNDERWAY_MAX } from '../../src/internal/code/messages.js';
 import { Program } from '../../src/internal/code/program.js';
 import { lineOf } from '../../src/internal/code/visitor/fault.js';
+import { withImportsAt } from '../../src/internal/code/visitor/imports.js';
 import { inspect } from '../../src/internal/code/visitor/inspect.js';
 import { HELD_MAX, Output } from '../../src/internal/code/visitor/output.js';
 import { FakeCluster } from '../fake.js';
@@ -42,6 +43,30 @@ describe('values are shown as Node shows them', () => {
       }),
     ).toBe('{ inner: [TypeError] }');
   });
+});
+
+describe('the library’s name', () => {
+  test.each([
+    `import { Kafka } from 'kafkajs';`,
+    `import"kafkajs"`,
+    `export * from /* it */\n'kafkajs'`,
+    'await import(`kafkajs`)',
+    '`${await import("kafkajs")}`',
+    `/'/.test(''); import all from 'kafkajs'`,
+    `import all from 'kafkajs'; const = {'`,
+  ])('becomes its address in %j', source =>
+    expect(withImportsAt(source, 'kafkajs', 'blob:1')).toBe(source.replace(/.kafkajs./, '"blob:1"')),
+  );
+
+  test.each([
+    `console.log("from 'kafkajs'")`,
+    "`\nimport { Kafka } from 'kafkajs'`",
+    `// from 'kafkajs'`,
+    `/* import('kafkajs') */`,
+    `/from 'kafkajs'/`,
+    `Buffer.from('kafkajs')`,
+    `loader.import('kafkajs')`,
+  ])('stays in %j', source => expect(withImportsAt(source, 'kafkajs', 'blob:1')).toBe(source));
 });
 
 test('an error’s line is that of the visitor’s module, however deep it was thrown', () => {

@@ -4,9 +4,7 @@ import { sockets } from '../../../public/kafkajs.js';
 import kafkajs, { logLevel, type KafkaConfig, type logCreator } from 'kafkajs';
 import type { Aliveness } from './aliveness.js';
 import { brokersOfPage } from './brokers.js';
-
-/** Where a module names it: `from 'kafkajs'`, `import('kafkajs')`; not `Buffer.from('kafkajs')`. */
-const NAMED = /\b(from\s*|import\s*\(?\s*)(["'])kafkajs\2/g;
+import { withImportsAt } from './imports.js';
 
 /** kafkajs logs JSON, a long line for each event. Here people read it. */
 const logCreator: logCreator =
@@ -38,7 +36,7 @@ export class Library {
 
   /** The code as a module's text: its lines stay where they are. */
   linked(source: string): string {
-    return source.replace(NAMED, `$1$2${this.#address}$2`);
+    return withImportsAt(source, 'kafkajs', this.#address);
   }
 }
 
