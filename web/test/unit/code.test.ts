@@ -1,6 +1,8 @@
+import { format } from 'node:util';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { fromVisitor, SAID_MAX, UNDERWAY_MAX } from '../../src/internal/code/messages.js';
 import { Program } from '../../src/internal/code/program.js';
+import { consoleOf } from '../../src/internal/code/visitor/console.js';
 import { lineOf } from '../../src/internal/code/visitor/fault.js';
 import { withImportsAt } from '../../src/internal/code/visitor/imports.js';
 import { inspect } from '../../src/internal/code/visitor/inspect.js';
@@ -42,6 +44,62 @@ describe('values are shown as Node shows them', () => {
         inner: Object.defineProperty({}, 'bad', { enumerable: true, get: () => own['f0']!['x' as never]['y'] }),
       }),
     ).toBe('{ inner: [TypeError] }');
+  });
+});
+
+describe('the console', () => {
+  function saidBy(code: (console: ReturnType<typeof consoleOf>) => void): string[] {
+    const said: string[] = [];
+    code(consoleOf((kind, text) => said.push(`${kind} ${text}`)));
+    return said;
+  }
+
+  test.each<unknown[]>([
+    ['%s has %d', 'tea', '3', { more: 1 }],
+    ['%s %s %s %s', null, 1n, { a: 1 }, [1]],
+    ['%i %f %d %d', '2.5 kg', '2.5 kg', 'kg', 7n],
+    ['%j %j %o %O', { a: 'b' }, undefined, { a: 1 }, [1]],
+    ['%cred', 'color: red'],
+    ['%x %%s %s %s %', '%d $&'],
+    ['100%%'],
+    [1, '%s', 2],
+    [],
+  ])('fills in as Node does: %j', (...what) =>
+    expect(saidBy(({ log }) => log(...what))).toEqual([`out ${format(...what)}`]),
+  );
+
+  test('takes a Buffer for its text, and shows what does not fit its place', () => {
+    expect(saidBy(({ warn }) => warn('%s %j', Buffer.from('tea'), [1n]))).toEqual(['err tea [ 1n ]']);
+  });
+
+  test('tells of assertions that fail, and goes on', () => {
+    const said = saidBy(({ assert }) => {
+      assert(true, 'holds');
+      assert(0);
+      assert(false, '%d left', 2);
+    });
+    expect(said).toEqual(['err Assertion failed', 'err Assertion failed: 2 left']);
+  });
+
+  test('takes the time of each label', () => {
+    vi.useFakeTimers();
+    onTestFinished(() => void vi.useRealTimers());
+    const said = saidBy(({ time, timeLog, timeEnd }) => {
+      time();
+      vi.advanceTimersByTime(1_500);
+      time();
+      time('send');
+      vi.advanceTimersByTime(12);
+      timeLog('send', 'so far');
+      timeEnd();
+      timeEnd();
+    });
+    expect(said).toEqual([
+      "err Warning: Label 'default' already exists for console.time()",
+      'out send: 12ms so far',
+      'out default: 1.512s',
+      "err Warning: No such label 'default' for console.timeEnd()",
+    ]);
   });
 });
 

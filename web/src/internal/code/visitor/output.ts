@@ -1,7 +1,7 @@
 /** What a visitor's code says, on its way to the page: never more than the page can show. */
 
 import { SAID_MAX, UNDERWAY_MAX, type Ending, type FromVisitor, type Said } from '../messages.js';
-import { inspect } from './inspect.js';
+import { consoleOf } from './console.js';
 
 /** Of the lines that come too fast, the newest wait: what a program came to is in its last ones. */
 export const HELD_MAX = 100;
@@ -13,21 +13,10 @@ export class Output {
   #leftOut = 0;
 
   constructor() {
-    const says =
-      (kind: Said['kind']) =>
-      (...what: unknown[]) =>
-        this.say({ kind, text: what.map(inspect).join(' ') });
-    const [out, err] = [says('out'), says('err')];
-    Object.assign(console, {
-      log: out,
-      info: out,
-      debug: out,
-      dir: out,
-      table: out,
-      warn: err,
-      error: err,
-      trace: err,
-    });
+    Object.assign(
+      console,
+      consoleOf((kind, text) => this.say({ kind, text })),
+    );
   }
 
   say(said: Said): void {
