@@ -88,6 +88,11 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
 
   test('what an example took the place of is there after a look at another screen', async () => {
     await tab.fill(SOURCE, '// mine');
+    const belowLabel = `const field = root.querySelector(of);
+      const { outlineWidth, outlineOffset } = getComputedStyle(field);
+      const ring = field.getBoundingClientRect().top - parseFloat(outlineWidth) - parseFloat(outlineOffset);
+      return ring - field.labels[0].getBoundingClientRect().bottom;`;
+    expect(await tab.look(belowLabel, SOURCE), 'room above the ring of the focus').toBeGreaterThanOrEqual(2);
     await tab.click('.examples button', 'Make a topic');
     await tab.click('.examples button', 'Transactions');
     await tab.show('messages');
