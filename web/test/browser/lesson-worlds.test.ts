@@ -55,6 +55,34 @@ test.each(['log', 'acks'])('%s comes to the same end though time is turned back 
   await branch.close();
 });
 
+test('a step is done though its world was run to the end', async () => {
+  const course = await courseOf('log');
+  const { lesson, branch } = course;
+  await course.begin();
+  course.choose(lesson.question.right);
+  await course.do();
+  await branch.runToEnd();
+  for (const _ of lesson.steps.slice(1)) await course.do();
+  expect(course.isFinished).toBe(true);
+  expect(await branch.lab.journal()).toBe(
+    readFileSync(new URL('../../../tests/lessons/log.txt', import.meta.url), 'utf8'),
+  );
+  await branch.close();
+});
+
+test('a lesson whose step was done only at the end of its world says so in its own words', async () => {
+  const course = await courseOf('log');
+  await course.begin();
+  course.isBusy = true;
+  await course.branch.command(course.step!.lines!);
+  await course.branch.runToEnd();
+  course.isBusy = false;
+  await course.branch.step(0);
+  await expect.poll(() => course.done).toBe(1);
+  await expect(course.do()).rejects.toEqual({ code: 'lesson-over' });
+  await course.branch.close();
+});
+
 /** Has the step stopped a moment after its commands, as "Stop here" does. */
 async function stopMidway(course: Course): Promise<void> {
   const { lab } = course.branch;

@@ -6,6 +6,7 @@
  */
 
 import { Changing } from '../changing.js';
+import { failureOf } from '../failure.js';
 import type { Branch } from '../lab/branch.js';
 import type { LabEvent, LabLog } from '../../public/types.js';
 import type { Lesson, Step } from './lesson.js';
@@ -94,8 +95,10 @@ export class Course extends Changing {
     this.changed();
     try {
       await branch.pause();
-      // A command in the past would cut off the steps that are done.
-      if (branch.state.now < this.#from && (await branch.seek(this.#from)) !== 'there') return;
+      // A command in the past would cut off the steps that are done, and a world whose time is up takes none.
+      const { now, duration } = branch.state;
+      const isAstray = now < this.#from || now + BEAT + lengthOf(step) >= duration;
+      if (isAstray && (await branch.seek(this.#from)) !== 'there') return;
       const begun = this.#begun(step);
       if (step.lines && begun === undefined) {
         await branch.seek(Math.ceil(branch.state.now / BEAT) * BEAT);
@@ -106,7 +109,9 @@ export class Course extends Changing {
       else await branch.runTo(step.then, end);
     } catch (error) {
       // Another world has taken its place.
-      if (!branch.isClosed) throw error;
+      if (branch.isClosed) return;
+      // The step before has ended that late: to go back in time, as the Lab advises, is of no use.
+      throw failureOf(error).code === 'too-late' ? { code: 'lesson-over' } : error;
     } finally {
       this.isBusy = false;
       await this.#judge();

@@ -30,6 +30,7 @@ export const panelEn = {
   'lesson.next': 'Next: {title}',
   'lesson.lab': 'Open this world in the Lab',
   'lesson.again': 'Start again',
+  'error.lesson-over': 'This lesson’s time has run out. Choose “Start again”.',
   'lesson.logs': 'The log, broker by broker',
   'lesson.logs.none': 'There is no topic yet.',
   'lesson.controller': 'Broker {broker} is the controller: it decides who leads.',

@@ -32,6 +32,7 @@ export const panelZhHans: Record<keyof typeof panelEn, Message> = {
   'lesson.next': '下一课：{title}',
   'lesson.lab': '在实验室中打开这个集群',
   'lesson.again': '重新开始',
+  'error.lesson-over': '本课的时间已经用完。请选择“重新开始”。',
   'lesson.logs': '各个 Broker 上的日志',
   'lesson.logs.none': '还没有主题。',
   'lesson.controller': 'Broker {broker} 是控制器：由它决定谁当领导者。',
