@@ -137,6 +137,22 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
     expect(read).toEqual(['one\\', 'two', 'three']);
   });
 
+  test('of many records of random bytes only those in sight are laid out, and the end is in sight', async () => {
+    await tab.look(`
+      await (await ottla.ready).createTopic({ name: 'noise', partitions: 1 });
+      const records = Array.from({ length: 200 }, () => ({ value: crypto.getRandomValues(new Uint8Array(100)) }));
+      await ottla.cluster.produce({ topic: 'noise', partition: 0, records });`);
+    await type('kcat -C -t noise -e');
+    await tab.has('.said li', ': exiting');
+    const log = `const log = root.querySelector('.said');
+      const isFirstLaidOut = log.querySelector('[data-kind=record] bdi').checkVisibility({ contentVisibilityAuto: true });`;
+    await tab.until(
+      'the end alone',
+      `${log} return !isFirstLaidOut && log.scrollHeight - log.scrollTop - log.clientHeight < 2`,
+    );
+    await tab.until('the first record', `${log} log.scrollTop = 0; return isFirstLaidOut`);
+  });
+
   test('the examples tell their story in Chinese on a phone', async () => {
     await tab.driver.resize(360, 800);
     await tab.choose('#language', 'zh-Hans');
