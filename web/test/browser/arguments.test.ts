@@ -3,7 +3,7 @@
 import { afterEach, describe, expect, test } from 'vitest';
 import { BROWSERS } from './drive/browsers.js';
 import { PAGE } from './drive/built.js';
-import { eachTab } from './drive/site.js';
+import { oneTab } from './drive/site.js';
 import type { Tab } from './drive/tab.js';
 import { MISCALL } from './page/miscall.js';
 import { PRELUDE } from './page/prelude.js';
@@ -11,11 +11,11 @@ import { PRELUDE } from './page/prelude.js';
 describe.each(BROWSERS)('in %s', (_, startBrowser) => {
   let tab: Tab;
 
-  eachTab(PAGE, startBrowser, async (opened, { origin }) => {
+  oneTab(PAGE, startBrowser, async (opened, { origin }) => {
     tab = opened;
     await tab.open(`${origin}/`);
   });
-  afterEach(() => expect(tab.errors).toEqual([]));
+  afterEach(() => expect(tab.errors.splice(0)).toEqual([]));
 
   test('what is of another type or has no such name is refused, and the cluster goes on', async () => {
     const found = await tab.look<{ tried: number; problems: string[] }>(`${PRELUDE} return ${MISCALL}(Cluster);`);

@@ -3,7 +3,7 @@
 import { afterEach, describe, expect, test } from 'vitest';
 import { BROWSERS } from './drive/browsers.js';
 import { PAGE } from './drive/built.js';
-import { eachTab } from './drive/site.js';
+import { oneTab } from './drive/site.js';
 import type { Tab } from './drive/tab.js';
 import { PRELUDE } from './page/prelude.js';
 
@@ -22,11 +22,13 @@ const OPEN = `${PRELUDE}
 describe.each(BROWSERS)('in %s', (_, startBrowser) => {
   let tab: Tab;
 
-  eachTab(PAGE, startBrowser, async (opened, { origin }) => {
+  oneTab(PAGE, startBrowser, async (opened, { origin }) => {
     tab = opened;
     await tab.open(`${origin}/`);
+    // Each test starts a cluster of its own.
+    await tab.look('await (await ottla.ready).stop()');
   });
-  afterEach(() => expect(tab.errors).toEqual([]));
+  afterEach(() => expect(tab.errors.splice(0)).toEqual([]));
 
   test('two members share a topic, and the next one goes on where they were', async () => {
     const found = await tab.look(`${OPEN}

@@ -4,18 +4,18 @@ import { afterEach, describe, expect, test } from 'vitest';
 import { CODECS } from '../../src/internal/batch.js';
 import { BROWSERS } from './drive/browsers.js';
 import { PAGE } from './drive/built.js';
-import { eachTab } from './drive/site.js';
+import { oneTab } from './drive/site.js';
 import type { Tab } from './drive/tab.js';
 import { PRELUDE } from './page/prelude.js';
 
 describe.each(BROWSERS)('in %s', (_, startBrowser) => {
   let tab: Tab;
 
-  eachTab(PAGE, startBrowser, async (opened, { origin }) => {
+  oneTab(PAGE, startBrowser, async (opened, { origin }) => {
     tab = opened;
     await tab.open(`${origin}/`);
   });
-  afterEach(() => expect(tab.errors).toEqual([]));
+  afterEach(() => expect(tab.errors.splice(0)).toEqual([]));
 
   const inPage = <T>(body: string) => tab.look<T>(PRELUDE + body);
 
