@@ -1,25 +1,21 @@
 /** The page for everybody: both languages, both themes, a phone's width, without a mouse, told aloud. */
 
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { SCREENS, type ScreenId } from '../../src/internal/screen/screens.js';
 import { violations } from './drive/axe.js';
 import { FAKE_PAGE } from './drive/built.js';
-import { startChromium, type Browser } from './drive/chromium.js';
+import { startChromium } from './drive/chromium.js';
 import { LOOKS } from './drive/effort.js';
 import { cutOff, smallTargets, unseenFocus } from './drive/legible.js';
-import { serve, type StaticServer } from './drive/server.js';
+import { oneTab } from './drive/site.js';
 import type { Tab } from './drive/tab.js';
 
-let server: StaticServer;
-let browser: Browser;
 let tab: Tab;
 
-beforeAll(async () => {
-  server = await serve(FAKE_PAGE);
-  browser = await startChromium();
-  tab = await browser.tab();
+oneTab(FAKE_PAGE, startChromium, async (opened, site) => {
+  tab = opened;
   await tab.driver.resize(1280, 900);
-  await tab.open(`${server.origin}/`);
+  await tab.open(`${site.origin}/`);
   await tab.has('.cluster-state', 'Cluster running');
   await tab.look(
     `await page.cluster.createTopic({ name: 'orders', partitions: 3 });
@@ -34,10 +30,6 @@ beforeAll(async () => {
   await tab.fill('.producer [name=records]', '1');
   await tab.click('.producer button', 'Send to orders');
   await tab.has('.batch', 'NotLeaderOrFollowerException');
-});
-afterAll(async () => {
-  await browser.close();
-  await server.close();
 });
 
 /** What a screen shows beyond what it opens with: each is looked at as well. */

@@ -3,18 +3,18 @@
 import { cpSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { violations } from './drive/axe.js';
 import { PAGE } from './drive/built.js';
 import { startChromium, type Browser } from './drive/chromium.js';
 import { serve } from './drive/server.js';
+import { sharedBrowser } from './drive/site.js';
 
 /** Longer than the page waits before it says more than that it is loading. */
 const PATIENCE = 20_000;
 
 let browser: Browser;
-beforeAll(async () => void (browser = await startChromium()));
-afterAll(() => browser.close());
+sharedBrowser(startChromium, async shared => void (browser = shared));
 
 test('a screen that never comes', async () => {
   const server = await serve(PAGE, { silentOn: /^metrics-.*\.js$|^offline\.js$/ });

@@ -1,27 +1,18 @@
 /** The Lab for everybody: both languages, both themes, a phone's width, by keyboard alone. */
 
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { violations } from './drive/axe.js';
 import { FAKE_PAGE } from './drive/built.js';
-import { startChromium, type Browser } from './drive/chromium.js';
+import { startChromium } from './drive/chromium.js';
 import { LOOKS, plainOnlyIn } from './drive/effort.js';
 import { cutOff, smallTargets, unseenFocus } from './drive/legible.js';
-import { serve, type StaticServer } from './drive/server.js';
+import { oneTab, type Site } from './drive/site.js';
 import type { Tab } from './drive/tab.js';
 
-let server: StaticServer;
-let browser: Browser;
+let site: Site;
 let tab: Tab;
 
-beforeAll(async () => {
-  server = await serve(FAKE_PAGE);
-  browser = await startChromium();
-  tab = await browser.tab();
-});
-afterAll(async () => {
-  await browser.close();
-  await server.close();
-});
+oneTab(FAKE_PAGE, startChromium, async (opened, on) => void ([tab, site] = [opened, on]));
 
 const WORDS = {
   en: { paused: 'Paused at', playing: 'Playing', fault: 'Fault ', done: 'Done at', same: 'same as shown' },
@@ -34,7 +25,7 @@ for (const language of plainOnlyIn('zh-Hans', ['en', 'zh-Hans']))
     const words = WORDS[language];
     await tab.driver.resize(360, 780);
     await tab.open('about:blank');
-    await tab.open(`${server.origin}/#lab`);
+    await tab.open(`${site.origin}/#lab`);
     await tab.has('#open-title');
     await tab.choose('#language', language);
     await tab.tabTo('[name=seed]');

@@ -9,6 +9,7 @@ import { BROWSERS } from './drive/browsers.js';
 import { PAGE } from './drive/built.js';
 import type { Browser } from './drive/chromium.js';
 import { serve } from './drive/server.js';
+import { sharedBrowser } from './drive/site.js';
 import type { Tab } from './drive/tab.js';
 
 /** The page is kept a while after it was opened, file by file. */
@@ -22,11 +23,9 @@ async function kept(tab: Tab): Promise<void> {
 describe.each(BROWSERS)('in %s', { timeout: 4 * PATIENCE }, (_, startBrowser) => {
   let browser: Browser;
   let tab: Tab;
-  beforeEach(async () => {
-    browser = await startBrowser();
-    tab = await browser.tab();
-  });
-  afterEach(() => browser.close());
+  sharedBrowser(startBrowser, async shared => void (browser = shared));
+  beforeEach(async () => void (tab = await browser.tab()));
+  afterEach(() => browser.clear());
 
   test('a page that was loaded once opens without its host', async () => {
     const server = await serve(PAGE);

@@ -6,7 +6,8 @@ import { expect, test } from 'vitest';
 import { PAGE } from './drive/built.js';
 import { startChromium } from './drive/chromium.js';
 import { IS_PLAIN } from './drive/effort.js';
-import { serve } from './drive/server.js';
+import { eachTab, type Site } from './drive/site.js';
+import type { Tab } from './drive/tab.js';
 
 /** No two runs make the same bytes, and a plain verify leaves the tree as it was. */
 const FOLDER = fileURLToPath(new URL(IS_PLAIN ? 'screenshots/' : '../../docs/', import.meta.url));
@@ -26,12 +27,14 @@ const ORDERS = `
     await cluster.produce({ topic: 'orders', partition: at % 3, records: [{ key: 'order-' + (1000 + at), value }] });
   }`;
 
+let site: Site;
+let tab: Tab;
+
+eachTab(PAGE, startChromium, async (opened, on) => void ([tab, site] = [opened, on]));
+
 test('the picture', async () => {
-  const server = await serve(PAGE);
-  const browser = await startChromium();
-  const tab = await browser.tab();
   await tab.driver.resize(1280, 690);
-  await tab.open(`${server.origin}/`);
+  await tab.open(`${site.origin}/`);
   await tab.has('.cluster-state', 'Cluster running');
   await tab.look(ORDERS);
   await tab.choose('#topic', 'orders');
@@ -51,16 +54,11 @@ test('the picture', async () => {
   await tab.driver.screenshot(PICTURE, false);
   expect(statSync(PICTURE).size).toBeLessThan(300_000);
   expect(tab.errors).toEqual([]);
-  await browser.close();
-  await server.close();
 });
 
 test('the picture of the Lab', async () => {
-  const server = await serve(PAGE);
-  const browser = await startChromium();
-  const tab = await browser.tab();
   await tab.driver.resize(1280, 1180);
-  await tab.open(`${server.origin}/#lab`);
+  await tab.open(`${site.origin}/#lab`);
   await tab.fill('[name=seed]', '42');
   await tab.driver.press('Enter');
   await tab.has('.lab-state', 'Seed 42');
@@ -73,6 +71,4 @@ test('the picture of the Lab', async () => {
   await tab.driver.screenshot(LAB_PICTURE, false);
   expect(statSync(LAB_PICTURE).size).toBeLessThan(300_000);
   expect(tab.errors).toEqual([]);
-  await browser.close();
-  await server.close();
 });

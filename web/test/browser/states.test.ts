@@ -1,34 +1,20 @@
 /** States that a real cluster is only in when something breaks: the page must say what happened and what to do. */
 
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
+import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { violations } from './drive/axe.js';
 import { FAKE_PAGE } from './drive/built.js';
-import { startChromium, type Browser } from './drive/chromium.js';
-import { serve, type StaticServer } from './drive/server.js';
+import { startChromium } from './drive/chromium.js';
+import { eachTab, type Site } from './drive/site.js';
 import type { Tab } from './drive/tab.js';
 
-let server: StaticServer;
-let browser: Browser;
+let site: Site;
 let tab: Tab;
 
-beforeAll(async () => {
-  server = await serve(FAKE_PAGE, { isCached: true });
-  browser = await startChromium();
-});
-afterAll(async () => {
-  await browser.close();
-  await server.close();
-});
-beforeEach(async () => {
-  tab = await browser.tab();
-});
-afterEach(async () => {
-  expect(tab.errors).toEqual([]);
-  await tab.driver.close();
-});
+eachTab(FAKE_PAGE, startChromium, async (opened, on) => void ([tab, site] = [opened, on]));
+afterEach(() => expect(tab.errors).toEqual([]));
 
 async function openPage(query = ''): Promise<void> {
-  await tab.open(`${server.origin}/${query}`);
+  await tab.open(`${site.origin}/${query}`);
   if (!query) await tab.has('.cluster-state', 'Cluster running');
 }
 
