@@ -12,6 +12,8 @@ import { sharedBrowser } from './drive/site.js';
 
 /** Longer than the page waits before it says more than that it is loading. */
 const PATIENCE = 20_000;
+/** It waits by an animation, which is played so many times as fast. */
+const HASTE = 5;
 
 let browser: Browser;
 sharedBrowser(startChromium, async shared => void (browser = shared));
@@ -24,7 +26,8 @@ test('a screen that never comes', async () => {
   await tab.has('.screen .empty', 'Loading');
   const isSaid = `return getComputedStyle(root.querySelector('.overdue')).visibility === 'visible'`;
   expect(await tab.look(isSaid)).toBe(false);
-  await tab.until('the page to say more', isSaid, null, PATIENCE);
+  await tab.look(`for (const wait of root.querySelector('.overdue').getAnimations()) wait.playbackRate = of`, HASTE);
+  await tab.until('the page to say more', isSaid, null, PATIENCE / HASTE);
   await tab.has('.overdue', 'load the page again');
   await tab.choose('#language', 'zh-Hans');
   await tab.has('.overdue', '请重新加载网页');

@@ -14,6 +14,15 @@ import type { Tab } from './drive/tab.js';
 
 /** The page is kept a while after it was opened, file by file. */
 const PATIENCE = 90_000;
+/** That while is the page's first timer of five seconds. One test waits it out. */
+const KEEP_SOON = `{
+  const later = setTimeout;
+  globalThis.setTimeout = (act, millis, ...more) => {
+    if (millis !== 5_000) return later(act, millis, ...more);
+    globalThis.setTimeout = later;
+    return later(act, 500);
+  };
+}`;
 
 async function kept(tab: Tab): Promise<void> {
   const isActive = `return (await navigator.serviceWorker.getRegistration())?.active?.state === 'activated'`;
@@ -46,6 +55,7 @@ describe.each(BROWSERS)('in %s', { timeout: 4 * PATIENCE }, (_, startBrowser) =>
 
   test('the first visit goes on without its host', async () => {
     const server = await serve(PAGE);
+    await tab.driver.prepare(KEEP_SOON);
     await tab.open(`${server.origin}/#lab`);
     await kept(tab);
     await server.close();
@@ -57,6 +67,7 @@ describe.each(BROWSERS)('in %s', { timeout: 4 * PATIENCE }, (_, startBrowser) =>
   test('a page that a host sends in place of a file that it lacks is not taken for the file', async () => {
     const server = await serve(PAGE);
     onTestFinished(() => server.close());
+    await tab.driver.prepare(KEEP_SOON);
     await tab.open(`${server.origin}/#lab`);
     await kept(tab);
     server.answerBy((_, response) => response.writeHead(200, { 'content-type': 'text/html' }).end('<p>'));
@@ -68,6 +79,7 @@ describe.each(BROWSERS)('in %s', { timeout: 4 * PATIENCE }, (_, startBrowser) =>
   test('a page that was loaded once opens though its host never answers', async () => {
     const server = await serve(PAGE);
     onTestFinished(() => server.close());
+    await tab.driver.prepare(KEEP_SOON);
     await tab.open(`${server.origin}/#lesson/1`);
     await kept(tab);
     server.answerBy(() => {});
@@ -81,6 +93,7 @@ describe.each(BROWSERS)('in %s', { timeout: 4 * PATIENCE }, (_, startBrowser) =>
     cpSync(PAGE, page, { recursive: true });
     const server = await serve(root);
     try {
+      await tab.driver.prepare(KEEP_SOON);
       await tab.open(`${server.origin}/some/where/`);
       await tab.has('.cluster-state', 'Cluster running');
       await kept(tab);

@@ -4,6 +4,7 @@ import { expect, test } from 'vitest';
 import { violations } from './drive/axe.js';
 import { PAGE } from './drive/built.js';
 import { startChromium } from './drive/chromium.js';
+import { hurryCleaner } from './drive/cleaner.js';
 import { oneTab } from './drive/site.js';
 import type { Tab } from './drive/tab.js';
 
@@ -60,6 +61,8 @@ test('large records, in more partitions than the first', async () => {
 });
 
 test('what compaction removes while it is shown', async () => {
+  await hurryCleaner(tab);
+  await tab.show('cluster');
   await show('compacted', 1, { 'segment.ms': '100', 'min.cleanable.dirty.ratio': '0.01' });
   await tab.look(`
     for (const value of ['a', 'b', 'c', 'd']) {

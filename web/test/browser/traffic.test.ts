@@ -4,6 +4,7 @@ import { afterEach, describe, expect, test } from 'vitest';
 import { violations } from './drive/axe.js';
 import { BROWSERS } from './drive/browsers.js';
 import { PAGE } from './drive/built.js';
+import { hurryCleaner } from './drive/cleaner.js';
 import { eachTab } from './drive/site.js';
 import type { Tab } from './drive/tab.js';
 
@@ -73,6 +74,7 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
     await tab.choose('.producer [name="keys"]', 'ten');
     await tab.click('.producer button', 'Send to orders');
     await tab.has('.producer header', '2,000 records kept');
+    await hurryCleaner(tab);
     await tab.show('log');
     await tab.until(
       'what compaction left of all partitions',

@@ -98,6 +98,7 @@ function driver(page: Page, tools: CDPSession): Driver {
     goto: url => page.goto(url),
     reload: () => page.reload(),
     evaluate: code => evaluate(tools, code),
+    prepare: code => page.addInitScript(code),
     press: key => page.keyboard.press(key),
     type: text => page.keyboard.type(text),
     click: (x, y) => page.mouse.click(x, y),

@@ -75,6 +75,7 @@ function driver(page: Page): Driver {
     goto: url => page.goto(url),
     reload: () => page.reload(),
     evaluate: <T>(code: string) => page.evaluate(code) as Promise<T>,
+    prepare: code => page.evaluateOnNewDocument(code),
     press: keys => press(page, keys.split('+').map(key => (key === 'Space' ? ' ' : key)) as KeyInput[]),
     type: text => page.keyboard.type(text),
     click: (x, y) => page.mouse.click(x, y),

@@ -23,6 +23,8 @@ export interface Driver {
   goto(url: string): Promise<unknown>;
   reload(): Promise<unknown>;
   evaluate<T>(code: string): Promise<T>;
+  /** Runs before the scripts of each page that is opened from now on. */
+  prepare(code: string): Promise<unknown>;
   press(key: string): Promise<void>;
   type(text: string): Promise<void>;
   click(x: number, y: number): Promise<void>;
