@@ -13,7 +13,8 @@ use ottla_js::error::Refusal;
 use super::{door::delete_all, options::SIZES};
 use crate::idb::{Durability, IdbStorage};
 
-/// The pointer's only file, which is there while the second shelf is the cluster.
+/// The pointer has one of these files. With none it was made and never written, and says as little as one that is lost.
+const FIRST: &str = "first";
 const SECOND: &str = "second";
 
 #[derive(Clone, Debug)]
@@ -69,7 +70,10 @@ impl Shelf {
     async fn pointed_at(cluster: &str) -> Result<Option<Self>, Refusal> {
         let first = Self::first(cluster);
         match IdbStorage::open_existing(&first.pointer(), Durability::Relaxed).await {
-            Ok(pointer) => Ok(Some(Self { is_second: pointer.used() > 0, ..first })),
+            Ok(pointer) => {
+                let files = pointer.list(String::new()).await.map_err(Refusal::of_opening)?;
+                Ok(files.first().map(|found| Self { is_second: *found.file == *SECOND, ..first }))
+            }
             Err(why) if why.kind == StorageErrorKind::Missing => Ok(None),
             // To look for a database is to begin making it. Where those that are there open, only a missing one wants room.
             Err(why) if why.kind == StorageErrorKind::NoSpace && first.size().await?.is_some() => Ok(None),
@@ -87,11 +91,10 @@ impl Shelf {
 
     /// One transaction, which a loss of power does not take back.
     pub async fn make_current(&self) -> Result<(), StorageError> {
-        let op = match self.is_second {
-            true => WriteOp::Put { file: SECOND.into(), bytes: Bytes::from_static(&[1]) },
-            false => WriteOp::Remove { file: SECOND.into() },
-        };
-        IdbStorage::open(&self.pointer(), Durability::Strict).await?.commit(vec![op], true).await
+        let (own, other) = if self.is_second { (SECOND, FIRST) } else { (FIRST, SECOND) };
+        let put = WriteOp::Put { file: own.into(), bytes: Bytes::from_static(&[1]) };
+        let ops = vec![WriteOp::Remove { file: other.into() }, put];
+        IdbStorage::open(&self.pointer(), Durability::Strict).await?.commit(ops, true).await
     }
 
     /// How many brokers it has. `None`: it is empty.

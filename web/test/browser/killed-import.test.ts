@@ -113,6 +113,13 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
     expect(found).toEqual(['exists', 'two', 'two']);
   });
 
+  test('nor has it when an import is killed that has just made the pointer anew', async () => {
+    const found = await tab.look(`${IN_PAGE}
+      await killedImport(files.one, { what: 'readwrite', ending: '.shelf', nth: 1 });
+      return held(Cluster.start({ name }));`);
+    expect(found).toBe('two');
+  });
+
   test('imports follow one another, and whoever reads, copies, lists or deletes finds the last', async () => {
     const found = await tab.look(`${IN_PAGE}
       const imported = [];
