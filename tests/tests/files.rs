@@ -38,6 +38,19 @@ fn with_limit(limit: &str, test: &str) -> bool {
 }
 
 #[tokio::test]
+async fn a_small_append_does_not_overtake_a_large_one() {
+    let dir = tempfile::tempdir().unwrap();
+    let (storage, mut end) = (FileStorage::open(dir.path()).unwrap(), 0);
+    for _ in 0..20 {
+        let [large, small] = [1 << 20, 1].map(|len| {
+            end += len;
+            storage.commit(vec![append("log", end - len, len as usize)], false)
+        });
+        assert_eq!((large.await, small.await), (Ok(()), Ok(())));
+    }
+}
+
+#[tokio::test]
 async fn a_full_disk_undoes_the_appends_of_a_commit() {
     if !with_little_room("a_full_disk_undoes_the_appends_of_a_commit") {
         return;

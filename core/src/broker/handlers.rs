@@ -27,8 +27,8 @@ use crate::{
     wire::Api,
 };
 
-/// With more bytes than this waiting for storage, Produces stay in the request queue: it fills, and reading stops. Others pass them, or
-/// a slow disk would cost members their sessions; some of those write too, so at twice as much none does.
+/// With more bytes than this waiting for storage, Produces stay in the request queue: it fills, and reading stops. Until then others pass
+/// them, or a slow disk would cost members their sessions; some of those write too, so at twice as much none does.
 const QUEUED_BYTES_MAX: u64 = 64 * 1024 * 1024;
 
 /// What every slot works on, and when that is done.

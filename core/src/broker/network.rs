@@ -245,10 +245,13 @@ impl Network {
 
     /// A request is done. Its answer, if it has one, goes to the processor's response queue once those of requests
     /// before it have.
-    pub fn answer(&mut self, turn: &mut Turn<'_>, id: ConnectionId, request: RequestId, frame: Option<Frame>) {
+    pub fn answer(&mut self, turn: &mut Turn<'_>, id: ConnectionId, request: RequestId, mut frame: Option<Frame>) {
         let Some(connection) = self.connections.get_mut(&id) else { return };
         let processor = connection.processor;
-        let frame = frame.filter(|_| !connection.is_left);
+        if let Some(unheard) = frame.take_if(|_| connection.is_left) {
+            // It has cost as much.
+            connection.on_answered(turn.now.monotonic, unheard.len());
+        }
         connection.set_answer(request, frame.map_or(Answer::Nothing, Answer::Frame));
         while let Some((request, bytes, answer)) = connection.next_answer() {
             self.room.bytes -= bytes;

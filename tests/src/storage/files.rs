@@ -1,11 +1,11 @@
 //! A log dir as a directory of files, laid out by name, so that other tools can read it.
 //!
-//! Two threads do the work, so that neither a slow `fdatasync` nor a full page cache stalls the broker: one writes, in
+//! Two threads do the work, so that a slow disk does not stall the broker: one writes, in
 //! the order of the calls, the other reads. Their queues are as long as the machine has work in flight: one commit per
 //! log dir, and its loads.
 //!
 //! Only a small commit that appends to open files is done by its caller, as Kafka's handlers do all: to wake a thread and be woken
-//! by it costs more than the copy (decision 35).
+//! by it costs more than the copy. Such a one can stall it (decision 36).
 
 mod commits;
 mod complaints;

@@ -238,6 +238,17 @@ fn a_connection_that_asks_for_much_at_once_is_answered_in_parts() {
 }
 
 #[test]
+fn what_a_connection_has_left_behind_is_handled_in_parts_too() {
+    let (mut broker, connection) = (with_topic(options()), ConnectionId(1));
+    broker.turn(Input::Bytes { connection, bytes: frames::metadata(6, "t", false).repeat(8_000).into() });
+    broker.turn(Input::Closed { connection });
+    broker.wait(1);
+    assert_eq!(closed_because(&broker), []);
+    broker.wait(10);
+    assert_eq!(closed_because(&broker), [CloseReason::Peer]);
+}
+
+#[test]
 fn a_silent_connection_is_closed_and_one_that_waits_is_not() {
     let mut broker = start(configured(&[("connections.max.idle.ms", "2000")]));
     broker.open(1);

@@ -31,7 +31,7 @@ pub struct ClusterArguments {
     #[arg(long, default_value_t = 1)]
     brokers: u16,
     /// How many of them vote in the metadata quorum: three of three and more, one of two, if not told. A single broker has a
-    /// quorum, and with it features and quotas, only if told
+    /// quorum, and with it quotas and features that can be changed, only if told
     #[arg(long)]
     voters: Option<u16>,
     /// So many nodes more, numbered behind the brokers, vote in their place and keep no partitions

@@ -10,7 +10,7 @@ use ottla_core::{effect::Listener, wire::Api};
 
 use super::{Both, compare, with};
 
-/// Ours has fewer APIs. It tells of no features.
+/// Ours has fewer APIs, and fewer features.
 fn settle_api_versions(answer: &mut ApiVersionsResponse) {
     answer.api_keys.retain(|told| Api::from_key(told.api_key).is_some());
     answer.api_keys.sort_by_key(|told| told.api_key);
