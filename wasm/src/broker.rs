@@ -8,6 +8,7 @@ use std::{
     ops::ControlFlow,
     pin::pin,
     rc::Rc,
+    time::Duration,
 };
 
 use futures::{
@@ -241,6 +242,10 @@ impl Broker {
     /// to lead first what it leads.
     async fn stop(&self, how: NodeCall) {
         self.held.set(false);
+        if matches!(how, NodeCall::StopWithAll) {
+            // Nobody could take that trouble back from here on.
+            self.storage.slow_down(Duration::ZERO);
+        }
         self.inbox.clone().send(Input::Call(how)).await;
         let _ = self.ended.clone().await;
     }

@@ -10,6 +10,7 @@
 mod calls;
 mod chaos;
 mod door;
+mod emptied;
 mod groups;
 mod home;
 mod life;
@@ -125,10 +126,12 @@ impl Cluster {
         let Opened { shelf, storages, lock } = door::open(&options, staged).await?;
         let (brokers, cluster_id) = (storages.len() as u16, home::cluster_id(&storages).await);
         let mut home = Home { world, options, shelf, brokers, cluster_id, listener };
+        let emptied = emptied::find(&storages).await;
         let progress = Progress::new(storages.len(), &home.listener);
         let starting = storages.into_iter().zip(1..).map(async |(storage, id)| {
             let seat = Seat::new(BrokerId(id), storage.as_ref().ok().and_then(PageStorage::as_memory));
             let started = match storage {
+                Ok(_) if emptied.contains(&id) => Err(emptied::refusal()),
                 Ok(storage) => home.start(seat.id, storage, progress.of(id as usize - 1)).await,
                 Err(why) => Err(why),
             };
@@ -160,6 +163,10 @@ impl Cluster {
         // After each, since the last one would wait for a quorum for ever.
         let serving = seats.iter().map(async |seat| cluster.serve(seat).await.or_else(|_| check_enough(&seats)));
         together::try_all(serving).await.inspect_err(|_| cluster.kill())?;
+        for id in emptied {
+            // Its seat tells why not.
+            let _ = cluster.start_broker(id).await;
+        }
         together::all(seats.iter().map(|seat| seat.ask(Question::Settled))).await;
         Ok(cluster)
     }

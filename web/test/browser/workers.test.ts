@@ -190,6 +190,29 @@ describe.each(BROWSERS)('in %s', (browserName, startBrowser) => {
     expect(found).toEqual([[], []]);
   });
 
+  test('a broker that has lost its database elects nobody who is behind, and two such remove nothing', async () => {
+    const found = await tab.look<object>(`${PRELUDE}
+      const name = 'emptied';
+      const asked = request => new Promise(done => (request.onsuccess = () => done(request.result)));
+      const lose = broker => asked(indexedDB.deleteDatabase('ottla-emptied.' + broker));
+      let cluster = await Cluster.start({ name });
+      await cluster.stopBroker(3);
+      await cluster.createTopic({ name: 't', partitions: 1, replicationFactor: 2 });
+      await cluster.produce({ topic: 't', partition: 0, records: [{ value: 'kept' }] });
+      await cluster.stop();
+      await lose(1);
+      cluster = await Cluster.start({ name });
+      const result = [(await cluster.standings()).map(({ state }) => state), await values(cluster, 't', 0)];
+      await cluster.stop();
+      for (const broker of [1, 3]) await lose(broker);
+      result.push(await refusal(Cluster.start({ name })), await refusal(Cluster.start({ name })));
+      const left = await asked(indexedDB.open('ottla-emptied.2'));
+      result.push(await asked(left.transaction('names').objectStore('names').count('t-0/${'0'.repeat(20)}.log')));
+      left.close();
+      return result;`);
+    expect(found).toEqual([['serving', 'serving', 'serving'], ['kept'], 'cannot-open', 'cannot-open', 1]);
+  });
+
   // The rates and times are promised for Chromium.
   if (browserName !== 'chromium') return;
 
