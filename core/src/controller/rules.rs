@@ -66,8 +66,8 @@ impl Rules {
 
     /// The size of the in-sync set below which replicas are eligible.
     ///
-    /// R1: not cut down to the number of replicas, which need not be the same for all partitions of a topic. Where all of a
-    /// partition's are in sync there is nobody to be eligible.
+    /// Differs from Kafka, which lowers `min.insync.replicas` to the number of partition 0's replicas: in a partition that has more, a
+    /// replica with all acknowledged records is then not eligible (R1).
     pub fn min_in_sync(&self, image: &Image, topic: &TopicRegistration) -> usize {
         let set = value_on(image, self.options.node, topic, [MIN_IN_SYNC; 2]);
         set.unwrap_or(self.options.config.min_in_sync_replicas) as usize

@@ -27,8 +27,8 @@ use self::{
 };
 use crate::tools::{java, run};
 
-/// Beyond the first hundred: one with a difference that is rare, and one that failed.
-const RARE: [u64; 2] = [485, 622];
+/// Beyond the first hundred: some with a difference that is rare, and one that failed.
+const RARE: [u64; 5] = [146, 485, 539, 616, 622];
 const DRAWS: usize = 200;
 
 fn drawn(seed: u64) -> History {
@@ -97,8 +97,9 @@ fn differences(step: &Step, said: &str) -> Result<Vec<Meant>, String> {
             let [before, theirs] =
                 [&step.before, &after].map(|image| image.topic_named(topic.name())?.partitions().get(index));
             if theirs != Some(ours) {
-                let meant =
-                    before.zip(theirs).and_then(|(before, theirs)| Meant::of_partition(step, before, ours, theirs));
+                let meant = before
+                    .zip(theirs)
+                    .and_then(|(before, theirs)| Meant::of_partition(step, topic.name(), before, ours, theirs));
                 met.push(meant.ok_or_else(|| format!("before: {before:?}\nours: {ours:?}\nKafka: {theirs:?}"))?);
             }
         }

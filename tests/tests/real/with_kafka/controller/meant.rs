@@ -12,6 +12,8 @@ pub enum Meant {
     NoChangeRaisesTheEpoch,
     /// `broker/api/alter_partition_reassignments.rs`.
     ASecondMoveHasItsOwnLists,
+    /// `controller/rules.rs`.
+    PartitionZeroLowersNoMinimum,
     /// This and those below: `controller/partition_edit.rs`.
     WhoIsMovedAwayIsNotEligible,
     ALastLeaderThatIsMovedAwayIsPassedOver,
@@ -20,10 +22,11 @@ pub enum Meant {
 }
 
 impl Meant {
-    pub const ALL: [Self; 7] = [
+    pub const ALL: [Self; 8] = [
         Self::WhoStoppedMakesRoom,
         Self::NoChangeRaisesTheEpoch,
         Self::ASecondMoveHasItsOwnLists,
+        Self::PartitionZeroLowersNoMinimum,
         Self::WhoIsMovedAwayIsNotEligible,
         Self::ALastLeaderThatIsMovedAwayIsPassedOver,
         Self::NobodyIsNoLastLeader,
@@ -36,6 +39,12 @@ impl Meant {
         if error == Some(ErrorCode::DuplicateBrokerRegistration) && has_stopped {
             return Some(Self::WhoStoppedMakesRoom);
         }
+        // Kafka makes a record to forget who is eligible, and takes any record for an election.
+        if let (["elect", topic, index, _], "0") = (&Vec::from_iter(step.request.split(' '))[..], theirs) {
+            let one = step.before.topic_named(topic)?.partitions().get(&index.parse().ok()?)?;
+            let is_met = !one.eligible.is_empty() && is_enough_by_zero(step, topic, one);
+            return is_met.then_some(Self::PartitionZeroLowersNoMinimum);
+        }
         let has_thrown = error == Some(ErrorCode::UnknownServerError) || theirs.contains("is not assigned to this");
         let is_moved_away =
             |one: &PartitionRegistration| one.last_known_eligible.iter().any(|last| !one.replicas.contains(last));
@@ -45,6 +54,7 @@ impl Meant {
 
     pub fn of_partition(
         step: &Step,
+        topic: &str,
         before: &PartitionRegistration,
         ours: &PartitionRegistration,
         theirs: &PartitionRegistration,
@@ -58,6 +68,8 @@ impl Meant {
             (&ours.replicas, &ours.adding, &ours.removing) != (&theirs.replicas, &theirs.adding, &theirs.removing);
         let staying: Vec<_> =
             ours.replicas.iter().filter(|id| !ours.removing.contains(id)).map(ToString::to_string).collect();
+        let partition_epoch = before.partition_epoch + i32::from(theirs != before);
+        let none_eligible = PartitionRegistration { eligible: Vec::new(), partition_epoch, ..ours.clone() };
         Some(match step.request.split(' ').collect::<Vec<_>>()[..] {
             ["alter", ..] if theirs == before && is_ours_with(|one| one.partition_epoch += 1) => {
                 Self::NoChangeRaisesTheEpoch
@@ -70,7 +82,16 @@ impl Meant {
                 Self::WhoIsMovedAwayIsNotEligible
             }
             _ if is_ours_with(|one| one.last_known_eligible.retain(|id| id.0 >= 0)) => Self::NobodyIsNoLastLeader,
+            _ if is_enough_by_zero(step, topic, theirs) && *theirs == none_eligible => {
+                Self::PartitionZeroLowersNoMinimum
+            }
             _ => return None,
         })
     }
+}
+
+/// It has more replicas than partition 0, and as many in sync as that has at all.
+fn is_enough_by_zero(step: &Step, topic: &str, one: &PartitionRegistration) -> bool {
+    let of_zero = step.before.topic_named(topic).map(|topic| topic.replication_factor());
+    of_zero.is_some_and(|of_zero| of_zero < one.replicas.len() && of_zero <= one.in_sync.len())
 }
