@@ -9,7 +9,7 @@ use ottla_core::effect::{StorageError, WriteOp};
 
 use super::{complaints::Complaints, writer::Writer};
 
-/// Of a commit that its caller may do. A larger one is worth being copied while the next is read.
+/// Of a commit that its caller may do. It hears nobody meanwhile.
 const LIGHT_BYTES_MAX: u64 = 512 << 10;
 /// What the shortest write counts for.
 const WRITE_BYTES_MIN: u64 = 4 << 10;
