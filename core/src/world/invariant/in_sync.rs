@@ -74,7 +74,9 @@ pub(super) fn check_joined(servers: &[Server], Joined { id, leader, epoch, repli
         ));
     }
     let Some(image) = controller(servers) else { return Ok(()) };
-    let is_in_sync = image.partition(id).is_some_and(|decided| decided.in_sync.contains(&replica));
+    // A leader may hear of it late. Without eligible replicas the last one stays in the set when it is fenced, and leads no more.
+    let decided = image.partition(id).filter(|decided| decided.leader.is_some() || decided.in_sync != [replica]);
+    let is_in_sync = decided.is_some_and(|decided| decided.in_sync.contains(&replica));
     match is_in_sync && !image.is_active(replica) {
         true => Err(("R9", format!("{id:?}: {replica} has joined, and its broker is fenced or stops"))),
         false => Ok(()),
