@@ -105,9 +105,10 @@ impl ReplicationGhost {
         }
         let (Some(log), Some(committed)) = (log_in(server, id), self.committed.get_mut(&id)) else { return Ok(()) };
         let end = log.log_end_offset();
-        // Compaction may leave a batch in the place of several, with the epoch of one.
+        // Compaction may leave a batch in the place of several, with the epoch of one. There another epoch convicts nobody, but
+        // it is all that is seen of a loss.
         let is_as_appended = committed.end > log.log_start_offset().max(self.compacted_to.get(&id).map_or(0, |to| *to));
-        let found = log.epoch_at(committed.end - 1).filter(|_| is_as_appended);
+        let found = log.epoch_at(committed.end - 1).filter(|_| is_as_appended || self.losses.is_exposed(id));
         if end >= committed.end && found.zip(committed.epoch).is_none_or(|(found, epoch)| found == epoch) {
             return Ok(());
         }
@@ -183,7 +184,7 @@ impl ReplicationGhost {
         let compacted_to = self.compacted_to(id).min(end);
         let committed = self.committed.entry(id).or_default();
         if compacted_to > committed.end {
-            (committed.end, committed.epoch) = (compacted_to, None);
+            (committed.end, committed.epoch) = (compacted_to, log.epoch_at(compacted_to - 1));
         }
         for batch in batches_between(server, log, id, (start.max(compacted_to), end))? {
             match committed.at(batch.base()) {

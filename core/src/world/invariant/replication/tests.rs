@@ -41,3 +41,19 @@ fn a_leader_has_all_that_was_committed_and_of_the_same_epoch() {
         assert_eq!(code(ghost.on_leader(&world.servers()[0], id, 5, 1)), expected, "up to {end}, of {epoch}");
     }
 }
+
+#[test]
+fn a_loss_that_may_be_is_seen_where_compaction_may_have_been() {
+    let (world, mut ghost, id) = replicated();
+    let server = &world.servers()[0];
+    ghost.committed.remove(&id);
+    ghost.begin_compaction(id, 2);
+    assert_eq!(code(ghost.on_high_watermark(server, id, 0, 2)), None);
+    ghost.losses.expose(id);
+    for (later, is_lost) in [(0, false), (1, true)] {
+        let committed = ghost.committed.get_mut(&id).expect("the watermark has moved");
+        committed.epoch = committed.epoch.map(|epoch| epoch + later);
+        assert_eq!(code(ghost.on_leader(server, id, 5, 1)), None);
+        assert_eq!(ghost.losses.has_lost(|lost| lost == id), is_lost);
+    }
+}
