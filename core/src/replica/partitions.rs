@@ -1,6 +1,6 @@
 //! All partitions of a broker over their one log dir: what has to be done for all of them, and when.
 
-use std::sync::Arc;
+use std::{sync::Arc, time::Duration};
 
 use super::{Partition, cleaner::Cleaner, replication::Replication};
 use crate::{
@@ -14,6 +14,8 @@ use crate::{
 
 /// Runs that are gone, by retention or with their topic, may be remembered up to this many and as many as are there.
 const RUNS_UNSWEPT: usize = 1024;
+/// Retention first runs no later than this (Kafka's `log.initial.task.delay.ms`): a tab is often closed within one interval.
+const FIRST_RETENTION: Duration = Duration::from_secs(30);
 
 #[derive(Clone, Debug, Default)]
 pub struct Partitions {
@@ -140,6 +142,7 @@ impl Partitions {
     pub fn on_tick(&mut self, turn: &mut Turn<'_>, dir: &mut LogDir, config: &BrokerConfig) -> Vec<TopicPartition> {
         let (now, mut moved) = (turn.now.monotonic, Vec::new());
         dir.on_tick(turn);
+        self.retention_at.get_or_insert(now + config.retention_check.min(FIRST_RETENTION));
         if is_due(&mut self.retention_at, now, config.retention_check) {
             let shortened = |(id, of): (&TopicPartition, &mut Partition)| of.apply_retention(turn, dir).then_some(*id);
             moved.extend(self.partitions.iter_mut().filter_map(shortened));
@@ -217,7 +220,7 @@ impl Partitions {
 }
 
 /// Whether it is time; then the next time is set. Nothing is due at the first asking.
-pub(super) fn is_due(at: &mut Option<Instant>, now: Instant, every: std::time::Duration) -> bool {
+pub(super) fn is_due(at: &mut Option<Instant>, now: Instant, every: Duration) -> bool {
     let is_due = at.is_some_and(|at| at <= now);
     if is_due || at.is_none() {
         *at = Some(now + every);
