@@ -318,10 +318,10 @@ impl Progress {
     }
 }
 
-/// With fewer than most of them there is no quorum.
+/// With fewer than most of them there is no quorum. Want of room is told first: for that a start knows a remedy.
 fn check_enough(seats: &[Rc<Seat>]) -> Result<(), Refusal> {
     let troubles: Vec<_> = seats.iter().filter_map(|seat| seat.trouble.borrow().clone()).collect();
-    match troubles.first() {
+    match troubles.iter().find(|why| why.code == "no-room").or(troubles.first()) {
         Some(why) if (seats.len() - troubles.len()) * 2 <= seats.len() => Err(why.clone()),
         _ => Ok(()),
     }

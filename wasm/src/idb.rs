@@ -149,6 +149,11 @@ impl IdbStorage {
         self.0.database().close();
     }
 
+    /// For good, by whomever.
+    pub fn is_closed(&self) -> bool {
+        self.0.database().check_open().is_err()
+    }
+
     /// From here on each commit takes so much longer, as on a disk that is worn out.
     pub fn slow_down(&self, by: Duration) {
         self.0.slowness.set(by);

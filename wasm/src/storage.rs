@@ -83,6 +83,10 @@ impl PageStorage {
         }
     }
 
+    pub fn is_closed(&self) -> bool {
+        matches!(self, Self::Idb(storage) if storage.is_closed())
+    }
+
     /// Gives every file as they stood at one moment.
     pub async fn snapshot(&self, mut each: impl FnMut(Piece) -> Result<(), StorageError>) -> Result<(), StorageError> {
         let storage = match self {

@@ -107,6 +107,8 @@ pub struct Figures {
     pub why: Option<String>,
     /// Its disk was filled on purpose, and keeps it from writing. That says nothing of the browser's room.
     pub is_filled: bool,
+    /// Its database is. The log dir goes offline by that only at its next load or commit.
+    pub is_closed: bool,
     pub durability: String,
     pub hot_bytes: f64,
     pub events: f64,
@@ -223,6 +225,7 @@ impl Broker {
             log_dir: log_dir.to_owned(),
             why: why.map(str::to_owned),
             is_filled: why == Some("no-space") && self.storage().is_filled(),
+            is_closed: self.storage().is_closed(),
             durability: self.storage().durability().to_owned(),
             hot_bytes: dir.map_or(0, LogDir::hot_bytes) as f64,
             events: node.trace().next() as f64,

@@ -126,10 +126,11 @@ async fn snapshot(options: &StartOptions) -> Result<Vec<MemoryStorage>, Refusal>
         Some(source) => in_memory(&source).await,
         None => Ok(MemoryStorage::default()),
     };
-    together::try_all(sources.into_iter().map(read)).await.map_err(Refusal::of_opening)
+    together::try_all(sources.into_iter().map(read)).await.map_err(|why| Refusal::new("cannot-open", why.detail))
 }
 
-/// The storage of every broker, of which fewer than half may be lost.
+/// The storage of every broker, of which fewer than half may be lost. One that is there and cannot be read is not passed over:
+/// it may have the only replica of something, which a copy would lack without a word.
 pub(super) fn most_of<T>(opened: Vec<Result<T, StorageError>>) -> Result<Vec<Option<T>>, Refusal> {
     let has_most = opened.iter().flatten().count() * 2 > opened.len();
     let each = opened.into_iter().map(|opened| match opened {

@@ -59,7 +59,7 @@ impl Cluster {
         }
     }
 
-    /// Starts every broker again whose log dir is offline.
+    /// Starts every broker again whose log dir is offline, or would be at its next write.
     pub async fn reopen(&self) -> Result<(), Refusal> {
         self.check_not_gone()?;
         let seats = self.0.seats()?;
@@ -73,9 +73,10 @@ impl Cluster {
     }
 
     async fn reopen_seat(&self, seat: &Rc<Seat>) -> Result<(), Refusal> {
-        // One that waits for the others writes nothing, and learns only when they are there that its storage is gone.
         let starting = seat.starting.lock().await;
-        match seat.figures().await.log_dir == "offline" || seat.trouble.borrow().is_some() {
+        let figures = seat.figures().await;
+        match figures.log_dir == "offline" || figures.is_closed && seat.is_running() || seat.trouble.borrow().is_some()
+        {
             true => {
                 self.check_not_stopping()?;
                 seat.is_dismissed.set(false);

@@ -230,12 +230,18 @@ export class Session extends Changing {
 
   /** After a storage failure: opens the log dir once more without losing the page. */
   async reopen(): Promise<void> {
+    const cluster = this.cluster;
     try {
-      await this.cluster?.reopen();
+      await cluster?.reopen();
       this.live.refresh();
       this.notices.say('notice.reopened');
     } catch (error) {
-      this.notices.failed(failureOf(error));
+      const failure = failureOf(error);
+      if (failure.code !== 'gone' || this.cluster !== cluster) return this.notices.failed(failure);
+      // One broker's database is lost. Only a start of all gives it a new one (`wasm/src/cluster/emptied.rs`).
+      await this.#end();
+      await this.start();
+      if (this.life.at === 'running') this.notices.say('notice.replaced');
     }
   }
 

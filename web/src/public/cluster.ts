@@ -249,7 +249,7 @@ export class Cluster implements AsyncDisposable {
     return (await this.#engine.call('export', [], { onProgress })) as Blob;
   }
 
-  /** Opens log dirs that went offline once more. */
+  /** Opens log dirs that went offline once more. Rejects with 'gone' where a database is lost: the next `start` makes one. */
   async reopen(): Promise<void> {
     await this.#engine.call('reopen', []);
   }

@@ -164,6 +164,36 @@ describe.each(BROWSERS)('in %s', (browserName, startBrowser) => {
     await tab.has('.record-table td', 'open again');
   });
 
+  test('W02: a broker that has not heard of its loss yet is opened again, too', async () => {
+    const found = await inPage(`${ORDER}
+      await first.createTopic({ name: 't', partitions: 1 });
+      // Its metadata log is in storage only, and it is not started again by itself so soon.
+      await first.stopBroker(2);
+      await first.startBroker(2);
+      while ((await first.topics())[0].partitions[0].inSync.length < 3) await rest(50);
+      await rest(1_500);
+      await order({ arm: ['lost', 1] });
+      await refusal(first.metadata(2));
+      const { hit } = await order({ disarm: true });
+      await first.reopen();
+      await send(first, 0, 1);
+      return [hit !== undefined, (await first.status()).state];`);
+    expect(found).toEqual([true, 'online']);
+  });
+
+  test('a broker whose database was deleted gets a new one by the banner', async () => {
+    await inPage(`${fill}
+      await new Promise(done => (indexedDB.deleteDatabase('ottla-default.2').onsuccess = done));
+      await send(first, 0, 1);`);
+    await tab.click('.banner button');
+    await isFitForAll('replaced', '.notice', ['It has a new one', '新的目录']);
+    await tab.until(
+      'three replicas of all that was acknowledged',
+      `const [{ inSync, highWatermark }] = (await ottla.cluster.topics()).find(({ name }) => name === 't').partitions;
+       return inSync.length === 3 && Number(highWatermark) === 6;`,
+    );
+  });
+
   test('a cluster that cannot be opened can be deleted, and another begun', async () => {
     await inPage(`
       await first.stop();

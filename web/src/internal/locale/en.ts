@@ -122,6 +122,7 @@ export const en = {
   'notice.exported': 'Cluster exported: {size}.',
   'notice.copy-deleted': 'Copy {name} deleted.',
   'notice.imported': 'Cluster imported.',
+  'notice.replaced': 'A broker had lost its log dir. It has a new one, and copies what the others have.',
   'notice.reopened': 'The log dir is open again.',
   'notice.broker-kill': 'Broker {broker} killed.',
   'notice.broker-stop': 'Broker {broker} stopped.',

@@ -112,6 +112,7 @@ export const zhHans: Catalogue = {
   'notice.exported': '集群已导出：{size}。',
   'notice.copy-deleted': '已删除副本 {name}。',
   'notice.imported': '集群已导入。',
+  'notice.replaced': '一个 Broker 丢失了日志目录。它已有了新的目录，正在复制其他 Broker 上的数据。',
   'notice.reopened': '日志目录已重新打开。',
   'notice.broker-kill': 'Broker {broker} 已强制终止。',
   'notice.broker-stop': 'Broker {broker} 已停止。',
