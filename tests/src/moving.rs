@@ -58,13 +58,10 @@ pub fn records_are_moved_once(broker: SocketAddr, from: &str, to: &str) {
         assert_eq!(mover.ask(Question::BeginTransaction), Ok(Reply::Transaction));
         let moved = read(broker, from, "read_committed", RECORDS);
         send(&mut mover, to, &moved);
-        let Ok(Reply::Coordinator(coordinator)) = mover.ask(Question::FindCoordinator { group: to.to_owned() }) else {
-            panic!("{to} has no coordinator")
-        };
         let member = GroupMember { group: to.to_owned(), epoch: -1, ..GroupMember::default() };
         let offset = if is_committed { RECORDS } else { 1 } as i64;
         let offsets = vec![PartitionOffset::new(from.to_owned(), 0, offset)];
-        let sent = mover.ask(Question::SendOffsetsToTransaction { coordinator, member, offsets });
+        let sent = mover.ask(Question::SendOffsetsToTransaction { member, offsets });
         assert_eq!(sent, Ok(Reply::Transaction));
         assert_eq!(mover.ask(Question::EndTransaction { is_committed }), Ok(Reply::Transaction));
     }

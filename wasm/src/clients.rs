@@ -72,19 +72,27 @@ impl LiveProducer {
 
     /// Done when everything is answered that was sent before.
     pub fn flush(&self) -> Promise {
-        let client = Rc::clone(&self.0);
-        promise(async move { client.ask(Question::Flush, None).await.map(|_| JsValue::UNDEFINED) })
+        self.done(Ok(Question::Flush))
     }
 
     /// A step of its transactions: `init`, `begin`, `commit` or `abort`.
     pub fn transact(&self, step: &str) -> Promise {
-        let question = match step {
+        self.done(match step {
             "init" => Ok(Question::InitTransactions),
             "begin" => Ok(Question::BeginTransaction),
             "commit" => Ok(Question::EndTransaction { is_committed: true }),
             "abort" => Ok(Question::EndTransaction { is_committed: false }),
             _ => Err(Refusal::invalid("a transaction has no such step")),
-        };
+        })
+    }
+
+    /// `group`: what a consumer has told as its `groupMetadata`.
+    #[wasm_bindgen(js_name = sendOffsets)]
+    pub fn send_offsets(&self, offsets: JsValue, group: JsValue) -> Promise {
+        self.done(convert::consumer::send_offsets(offsets, group))
+    }
+
+    fn done(&self, question: Result<Question, Refusal>) -> Promise {
         let client = Rc::clone(&self.0);
         promise(async move { client.ask(question?, None).await.map(|_| JsValue::UNDEFINED) })
     }

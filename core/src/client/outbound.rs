@@ -20,7 +20,7 @@ impl State {
         for address in self.links.take_failed() {
             self.metadata.forget_leaders_at(&address);
             self.give_up_at(turn, &address);
-            self.producer.on_unreachable(turn, |broker| self.metadata.address(broker) == Some(&address));
+            self.producer.on_unreachable(|broker| self.metadata.address(broker) == Some(&address));
         }
         let addresses = self.addresses(turn);
         // What the last walk wanted goes before this one's calls, or they might take its place forever.

@@ -19,6 +19,7 @@ mod addition;
 mod answer;
 mod arrivals;
 mod batch;
+mod coordinators;
 mod idempotence;
 mod interceptor;
 mod outcome;

@@ -137,7 +137,6 @@ pub enum Question {
     AddToTransaction(Addition),
     /// Up to where a group has read, which counts with what is sent.
     SendOffsetsToTransaction {
-        coordinator: BrokerId,
         member: GroupMember,
         offsets: Vec<PartitionOffset>,
     },

@@ -49,9 +49,8 @@ impl State {
             Question::AddToTransaction(addition) => {
                 return self.producer.on_transaction_step(turn, id, Step::Add(addition));
             }
-            Question::SendOffsetsToTransaction { coordinator, member, offsets } => {
-                let step = Step::Offsets { coordinator, member, offsets };
-                return self.producer.on_transaction_step(turn, id, step);
+            Question::SendOffsetsToTransaction { member, offsets } => {
+                return self.producer.on_transaction_step(turn, id, Step::Offsets { member, offsets });
             }
             Question::EndTransaction { is_committed } => {
                 return self.producer.on_transaction_step(turn, id, Step::End { is_committed });

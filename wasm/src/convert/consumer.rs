@@ -4,11 +4,12 @@ use std::time::Duration;
 
 use ottla_core::{
     client::{
+        Question,
         consumer::{
             ConsumerRecord, NamedPartition, Polled, Position, SeekTo, Subscription,
             machine::{Asked, ConsumerReply},
         },
-        question::PartitionOffset,
+        question::{GroupMember, PartitionOffset},
     },
     ids::{Offset, PartitionIndex},
 };
@@ -41,6 +42,7 @@ enum JsAsked {
     Pause { partitions: Vec<JsPartition> },
     Resume { partitions: Vec<JsPartition> },
     Assignment {},
+    GroupMetadata {},
     Position { of: JsPartition },
     Commit { offsets: Option<Vec<JsOffset>> },
     Committed { partitions: Vec<JsPartition> },
@@ -70,6 +72,23 @@ struct JsOffset {
     metadata: String,
 }
 
+#[derive(Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct JsGroupMetadata {
+    group_id: String,
+    member_id: String,
+    generation_id: i32,
+    group_instance_id: Option<String>,
+}
+
+/// What a producer is asked on behalf of a consumer.
+pub fn send_offsets(offsets: JsValue, group: JsValue) -> Result<Question, Refusal> {
+    let JsGroupMetadata { group_id: group, member_id: id, generation_id: epoch, group_instance_id: instance } =
+        from_js(group)?;
+    let offsets = from_js::<Vec<JsOffset>>(offsets)?.into_iter().map(Into::into).collect();
+    Ok(Question::SendOffsetsToTransaction { member: GroupMember { group, id, epoch, instance }, offsets })
+}
+
 pub fn asked(what: JsValue) -> Result<Asked, Refusal> {
     let all = |partitions: Vec<JsPartition>| partitions.into_iter().map(NamedPartition::from).collect::<Vec<_>>();
     let millis = |millis: u32| Duration::from_millis(u64::from(millis));
@@ -91,6 +110,7 @@ pub fn asked(what: JsValue) -> Result<Asked, Refusal> {
         JsAsked::Pause { partitions } => Asked::Pause(all(partitions)),
         JsAsked::Resume { partitions } => Asked::Resume(all(partitions)),
         JsAsked::Assignment {} => Asked::Assignment,
+        JsAsked::GroupMetadata {} => Asked::GroupMetadata,
         JsAsked::Position { of } => Asked::Position(of.into()),
         JsAsked::Commit { offsets } => Asked::Commit(offsets.map(|all| all.into_iter().map(Into::into).collect())),
         JsAsked::Committed { partitions } => Asked::Committed(all(partitions)),
@@ -157,6 +177,12 @@ pub fn told(reply: ConsumerReply) -> JsValue {
             };
             to_js(&all.into_iter().map(assigned).collect::<Vec<_>>())
         }
+        ConsumerReply::GroupMetadata(GroupMember { group, id, epoch, instance }) => to_js(&JsGroupMetadata {
+            group_id: group,
+            member_id: id,
+            generation_id: epoch,
+            group_instance_id: instance,
+        }),
         ConsumerReply::Committed(offsets) => {
             let offset = |offset: PartitionOffset| {
                 let PartitionOffset { topic, partition, offset, metadata, .. } = offset;

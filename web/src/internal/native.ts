@@ -100,6 +100,7 @@ export interface NativeProducer {
   send(messages: unknown, signal?: AbortSignal): Promise<unknown>;
   flush(): Promise<void>;
   look(): Promise<unknown>;
+  sendOffsets(offsets: unknown, group: unknown): Promise<void>;
   transact(step: string): Promise<void>;
   free(): void;
 }

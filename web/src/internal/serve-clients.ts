@@ -23,7 +23,8 @@ export class ServedClients {
     if (!client) throw { code: 'closed', retriable: false, detail: 'this client has ended' };
     if ('consumer' in client) return client.consumer.ask(what, signal);
     if (what === 'flush' || what === 'look') return client.producer[what]();
-    const { transaction } = what as { transaction?: unknown };
+    const { transaction, offsets, group } = what as Record<string, unknown>;
+    if (group !== undefined) return client.producer.sendOffsets(offsets, group);
     return transaction === undefined
       ? client.producer.send(what, signal)
       : client.producer.transact(String(transaction));

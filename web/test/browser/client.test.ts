@@ -232,6 +232,38 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
     expect(found).toEqual(['A', 'B']);
   });
 
+  test.each(['consumer', 'classic'])(
+    'offsets count with their transaction, and not of who has left: %s',
+    async protocol => {
+      const found = await tab.look(`${OPEN}
+      await producer.send({ topic: 't', messages: ['a', 'b'].map(value => ({ value, partition: 0 })) });
+      const writer = kafka.producer({ config: { 'transactional.id': 'w' } });
+      const config = { 'group.protocol': '${protocol}', 'enable.auto.commit': 'false' };
+      const consumer = kafka.consumer({ groupId: 'g', config });
+      await consumer.subscribe({ topics: ['t'], fromBeginning: true });
+      await writer.initTransactions();
+      const [place, told] = [{ topic: 't', partition: 0 }, []];
+      let group;
+      for await (const { message } of consumer) {
+        await writer.beginTransaction();
+        group = await consumer.groupMetadata();
+        await writer.sendOffsetsToTransaction([{ ...place, offset: message.offset + 1n }], group);
+        if (message.offset === 1n) break;
+        await writer.commitTransaction();
+      }
+      await writer.abortTransaction();
+      await consumer.disconnect();
+      await writer.beginTransaction();
+      told.push(await refusal(writer.sendOffsetsToTransaction([{ ...place, offset: 2n }], group)));
+      told.push(await refusal(writer.commitTransaction()), await refusal(kafka.consumer().groupMetadata()));
+      await writer.disconnect();
+      const [{ offset }] = await admin.fetchOffsets({ groupId: 'g', partitions: [place] });
+      await cluster.stop();
+      return [Number(offset), group.groupInstanceId === null, ...told];`);
+      expect(found).toEqual([1, true, 'UNKNOWN_MEMBER_ID', 'UNKNOWN_MEMBER_ID', 'INVALID_GROUP_ID']);
+    },
+  );
+
   test('the times that all clients have can be set, and an option that we lack is not passed over', async () => {
     const found = await tab.look(`${OPEN}
       const within = time => kafka.producer({ config: { 'delivery.timeout.ms': '5000', 'request.timeout.ms': time } });

@@ -6,7 +6,7 @@ use super::{Answered, Consumer, ConsumerOptions, Errand, NamedPartition, Polled,
 use crate::{
     client::{
         CallId, Client, ClientCall, ClientError, ClientOptions,
-        question::{OffsetAt, PartitionOffset},
+        question::{GroupMember, OffsetAt, PartitionOffset},
         reply::FoundOffset,
     },
     effect::{Effect, Input},
@@ -36,6 +36,7 @@ pub enum Asked {
     Pause(Vec<NamedPartition>),
     Resume(Vec<NamedPartition>),
     Assignment,
+    GroupMetadata,
     /// Answered once it is known.
     Position(NamedPartition),
     /// All that was given out, or these.
@@ -61,6 +62,7 @@ pub enum ConsumerReply {
     Position(Position),
     /// With where each is read next, and how many records lie before it there.
     Assignment(Vec<(NamedPartition, Option<Position>, Option<u64>)>),
+    GroupMetadata(GroupMember),
     Committed(Vec<PartitionOffset>),
     Offsets(Vec<Option<FoundOffset>>),
 }
@@ -115,6 +117,9 @@ impl ConsumerMachine {
             Asked::Assignment => {
                 let all = consumer.assignment().map(|(of, position, lag)| (of.clone(), position, lag));
                 return answer(effects, call, Ok(ConsumerReply::Assignment(all.collect())));
+            }
+            Asked::GroupMetadata => {
+                return answer(effects, call, consumer.group_metadata().map(ConsumerReply::GroupMetadata));
             }
             Asked::Poll { .. } if self.waiting.values().any(|(waiting, _)| *waiting == Waiting::Poll) => {
                 Err(ClientError::Invalid("a consumer is polled once at a time"))

@@ -69,6 +69,20 @@ impl Consumer {
         }
     }
 
+    /// In whose name a producer sends its offsets to a transaction, so that they are refused once the partitions are others' (KIP-447).
+    ///
+    /// # Errors
+    /// INVALID_GROUP_ID without a group. UNKNOWN_MEMBER_ID where it has subscribed and is no member, or has lost partitions and
+    /// not told so yet: offsets of nobody, or of the member that it has become since, would be taken.
+    pub fn group_metadata(&self) -> Result<GroupMember, ClientError> {
+        match self.as_member() {
+            member if member.group.is_empty() => Err(ErrorCode::InvalidGroupId.into()),
+            _ if !self.subscription.is_shared() => Ok(self.as_nobody()),
+            member if member.epoch > 0 && self.lost.is_empty() => Ok(member),
+            _ => Err(ErrorCode::UnknownMemberId.into()),
+        }
+    }
+
     pub(super) fn as_nobody(&self) -> GroupMember {
         GroupMember { group: self.options.config.group.clone(), epoch: -1, ..GroupMember::default() }
     }

@@ -19,7 +19,7 @@ use std::collections::VecDeque;
 use kafka_wire::{EndTxnRequest, EndTxnResponse, InitProducerIdRequest, InitProducerIdResponse};
 use kafka_wire_core::StrBytes;
 
-use super::{Addition, Producer, addition, idempotence::Identity};
+use super::{Addition, Producer, addition, coordinators::Coordinators, idempotence::Identity};
 use crate::{
     client::{
         CallId, ClientError, Reply,
@@ -60,7 +60,6 @@ pub(in crate::client) enum Step {
     Add(Addition),
     /// Of the group's coordinator.
     Offsets {
-        coordinator: BrokerId,
         member: GroupMember,
         offsets: Vec<PartitionOffset>,
     },
@@ -81,7 +80,7 @@ pub(in crate::client) struct Transactions {
     stage: Stage,
     /// In the order asked. The first is under way.
     steps: VecDeque<Asked>,
-    coordinator: Option<BrokerId>,
+    coordinators: Coordinators,
     /// Something was sent in the open one.
     pub(super) has_sent: bool,
     /// Something of its epoch may still come to a broker, or its sequences are broken.
@@ -231,16 +230,14 @@ impl Producer {
         if matches!(step, Step::End { .. }) && !self.transactions.has_sent {
             return self.finish_step(turn, Ok(()));
         }
-        let broker = match &step {
-            Step::Offsets { coordinator, .. } => Some(*coordinator),
-            Step::Init | Step::Add(_) | Step::End { .. } => self.transactions.coordinator,
-        };
+        self.transactions.coordinators.turn_to(step.group());
+        let broker = *self.transactions.coordinators.current();
         let place = match broker.map(|broker| metadata.broker(broker)).transpose() {
             Ok(Some(None)) => return,
             Ok(found) => found.flatten(),
             // It is not there yet, or no longer.
             Err(_) => {
-                self.transactions.coordinator = None;
+                *self.transactions.coordinators.current() = None;
                 return self.rest_step(turn);
             }
         };
@@ -256,8 +253,9 @@ impl Producer {
         let errand = Errand { api, purpose: Purpose::Transaction, deadline, version_max, is_answered: true };
         let (id, identity) = (turn.options.producer.transactional_id.clone(), self.idempotence.identity());
         let timeout = time::millis(turn.options.producer.transaction_timeout);
+        let (kind, key) = self.transactions.coordinators.key(&id);
         let sent = connection.send(turn, errand, |head| match api {
-            Api::FindCoordinator => find_coordinator::request_of(head, find_coordinator::TRANSACTION, &id),
+            Api::FindCoordinator => find_coordinator::request_of(head, kind, key),
             _ if head.version < *versions.start() => Err(ClientError::Unsupported(api)),
             _ => step.request(head, &id, identity, timeout),
         });
@@ -278,8 +276,9 @@ impl Producer {
         let Some(Asked { step, .. }) = self.transactions.steps.front().cloned() else { return Ok(()) };
         let told = match (answer.api, &step) {
             (Api::FindCoordinator, _) => {
-                let found = find_coordinator::read(answer, &turn.options.producer.transactional_id);
-                found.map(|broker| self.transactions.coordinator = Some(broker)).map(|()| false)
+                let (_, key) = self.transactions.coordinators.key(&turn.options.producer.transactional_id);
+                let found = find_coordinator::read(answer, key);
+                found.map(|broker| *self.transactions.coordinators.current() = Some(broker)).map(|()| false)
             }
             (Api::InitProducerId, _) => read_init(answer).map(|identity| self.begin_epoch(identity)).map(|()| true),
             (Api::EndTxn, _) if turn.options.is_before_kip_890 => read_unbumped_end(answer).map(|()| true),
@@ -296,7 +295,7 @@ impl Producer {
             Ok(true) => self.finish_step(turn, Ok(())),
             Ok(false) => self.transactions.failures = 0,
             Err(why @ ClientError::BadAnswer(_)) => return Err(why),
-            Err(why) => self.on_step_refused(turn, &step, why),
+            Err(why) => self.on_step_refused(turn, why),
         }
         Ok(())
     }
@@ -308,7 +307,7 @@ impl Producer {
 
     pub fn on_transaction_lost(&mut self, turn: &mut Turn<'_>, why: ClientError) {
         self.transactions.is_spent = true;
-        (self.transactions.is_asking, self.transactions.coordinator) = (false, None);
+        (self.transactions.is_asking, *self.transactions.coordinators.current()) = (false, None);
         match why.is_retriable() {
             true => self.rest_step(turn),
             false => self.finish_step(turn, Err(why)),
@@ -316,27 +315,17 @@ impl Producer {
     }
 
     /// Nobody answers there: another broker coordinates soon what it did.
-    pub fn on_unreachable(&mut self, turn: &mut Turn<'_>, is_there: impl Fn(BrokerId) -> bool) {
-        self.transactions.coordinator.take_if(|coordinator| is_there(*coordinator));
-        if let Some(Asked { step: Step::Offsets { coordinator, .. }, .. }) = self.transactions.steps.front()
-            && is_there(*coordinator)
-            && !self.transactions.is_asking
-        {
-            self.finish_step(turn, Err(ErrorCode::CoordinatorNotAvailable.into()));
-        }
+    pub fn on_unreachable(&mut self, is_there: impl Fn(BrokerId) -> bool) {
+        self.transactions.coordinators.forget(is_there);
     }
 
-    fn on_step_refused(&mut self, turn: &mut Turn<'_>, step: &Step, why: ClientError) {
+    fn on_step_refused(&mut self, turn: &mut Turn<'_>, why: ClientError) {
         let code = why.code().unwrap_or(ErrorCode::UnknownServerError);
-        let is_of_group = matches!(step, Step::Offsets { .. });
+        let is_of_group = self.transactions.coordinators.is_for_group();
         match code {
-            // Who coordinates the group is for the caller to find.
-            ErrorCode::NotCoordinator | ErrorCode::CoordinatorNotAvailable if is_of_group => {
-                self.finish_step(turn, Err(why));
-            }
             code if code.is_retriable() => {
                 if matches!(code, ErrorCode::NotCoordinator | ErrorCode::CoordinatorNotAvailable) {
-                    self.transactions.coordinator = None;
+                    *self.transactions.coordinators.current() = None;
                 }
                 self.rest_step(turn);
             }
@@ -360,13 +349,12 @@ impl Producer {
     fn finish_step(&mut self, turn: &mut Turn<'_>, result: Result<(), ClientError>) {
         let Some(Asked { call, step, .. }) = self.transactions.steps.pop_front() else { return };
         (self.transactions.failures, self.has_moved) = (0, true);
-        match (&step, &result, &self.transactions.stage) {
-            (Step::End { .. }, Ok(()), _) if turn.options.is_before_kip_890 && self.transactions.is_spent => {
+        match (&step, &result) {
+            (Step::End { .. }, Ok(())) if turn.options.is_before_kip_890 && self.transactions.is_spent => {
                 self.transactions.stage = Stage::Unready;
             }
-            (Step::Init | Step::End { .. }, Ok(()), _) => self.transactions.stage = Stage::Ready,
-            // Its caller may send them again, but not once the commit waits behind them.
-            (Step::Offsets { .. }, Err(why), Stage::Ending { .. }) => self.transactions.on_refused(why),
+            (Step::Init | Step::End { .. }, Ok(())) => self.transactions.stage = Stage::Ready,
+            (Step::Add(_) | Step::Offsets { .. }, Err(why)) => self.transactions.on_refused(why),
             _ => {}
         }
         let result = result.map(|()| Reply::Transaction);
@@ -381,12 +369,8 @@ impl Producer {
 
     /// Whoever waits for too long is told so: what he asked for may happen.
     pub(super) fn expire_steps(&mut self, turn: &mut Turn<'_>) {
-        while let Some(asked) = self.transactions.steps.front().filter(|asked| asked.deadline <= turn.now.monotonic) {
-            let why = ClientError::TimedOut(None);
-            if matches!(asked.step, Step::Add(_) | Step::Offsets { .. }) {
-                self.transactions.on_refused(&why);
-            }
-            self.finish_step(turn, Err(why));
+        while self.transactions.next_deadline().is_some_and(|deadline| deadline <= turn.now.monotonic) {
+            self.finish_step(turn, Err(ClientError::TimedOut(None)));
         }
     }
 
@@ -411,6 +395,12 @@ impl Step {
             (Self::End { is_committed }, Self::End { is_committed: before }) => is_committed == before,
             both => matches!(both, (Self::Init, Self::Init)),
         }
+    }
+
+    /// Whose coordinator is asked, if not that of the transaction.
+    fn group(&self) -> Option<&str> {
+        let Self::Offsets { member, .. } = self else { return None };
+        Some(&member.group)
     }
 
     fn api(&self) -> Api {

@@ -1,6 +1,6 @@
 //! That what is sent between a beginning and an end counts as a whole, or not at all.
 
-use kafka_wire::EndTxnRequest;
+use kafka_wire::{EndTxnRequest, FindCoordinatorRequest};
 
 use super::{questions::*, stage::*};
 use crate::{
@@ -11,7 +11,6 @@ use crate::{
     config::ProducerConfig,
     effect::Input,
     error::ErrorCode,
-    ids::BrokerId,
     record::Batch,
     wire::Api,
 };
@@ -37,10 +36,14 @@ fn begun() -> Stage {
 }
 
 fn offsets() -> Question {
+    offsets_of("g")
+}
+
+fn offsets_of(group: &str) -> Question {
     let (topic, metadata) = ("t".to_owned(), String::new());
     let offset = PartitionOffset { metadata, ..PartitionOffset::new(topic, 1, 5) };
-    let member = GroupMember { group: "g".to_owned(), ..GroupMember::default() };
-    Question::SendOffsetsToTransaction { coordinator: BrokerId(1), member, offsets: vec![offset] }
+    let member = GroupMember { group: group.to_owned(), ..GroupMember::default() };
+    Question::SendOffsetsToTransaction { member, offsets: vec![offset] }
 }
 
 /// Of each EndTxn that was heard, whether it commits.
@@ -196,9 +199,9 @@ fn a_record_that_never_got_into_a_batch_is_missed_too() {
 fn a_commit_does_not_go_without_the_offsets_that_it_waited_for() {
     let mut stage = begun();
     stage.script.next(Api::TxnOffsetCommit, Reaction::Error(ErrorCode::CoordinatorLoadInProgress));
-    stage.script.next(Api::TxnOffsetCommit, Reaction::Error(ErrorCode::NotCoordinator));
+    stage.script.next(Api::TxnOffsetCommit, Reaction::Error(ErrorCode::IllegalGeneration));
     stage.ask(offsets());
-    assert_eq!(stage.answer_to(COMMIT), Err(ErrorCode::NotCoordinator.into()));
+    assert_eq!(stage.answer_to(COMMIT), Err(ErrorCode::IllegalGeneration.into()));
     assert_eq!(ends(&stage), [false; 0]);
 }
 
@@ -229,11 +232,26 @@ fn a_coordinator_that_is_gone_is_looked_for_again() {
     for connection in std::mem::take(&mut stage.open) {
         stage.input(Input::Closed { connection });
     }
-    assert_eq!(stage.answer_to(offsets()), Err(ErrorCode::CoordinatorNotAvailable.into()), "for its caller to find");
+    let sent = stage.ask(offsets());
     stage.down.clear();
+    assert_eq!(stage.until_answered(sent), Ok(Reply::Transaction));
     stage.answer_to(Question::Produce(records(&["b"]))).unwrap();
     assert_eq!(stage.answer_to(COMMIT), Ok(Reply::Transaction));
-    assert_eq!(stage.script.heard_of(Api::FindCoordinator).len(), 3);
+    assert_eq!(stage.script.heard_of(Api::FindCoordinator).len(), 4);
+}
+
+#[test]
+fn the_coordinator_of_a_group_is_found_once_and_again_when_it_has_moved() {
+    let mut stage = begun();
+    stage.script.next(Api::TxnOffsetCommit, Reaction::Error(ErrorCode::NotCoordinator));
+    for question in [offsets(), offsets(), offsets_of("h"), COMMIT] {
+        assert_eq!(stage.answer_to(question), Ok(Reply::Transaction));
+    }
+    let sought = stage.script.heard_of(Api::FindCoordinator).into_iter().map(|heard| {
+        let request: FindCoordinatorRequest = heard.decode();
+        format!("{} {}", request.key_type, &*request.coordinator_keys[0])
+    });
+    assert_eq!(Vec::from_iter(sought), ["1 mover", "0 g", "0 g", "0 h"]);
 }
 
 #[test]
@@ -285,7 +303,6 @@ fn a_commit_that_is_called_twice_is_asked_for_once() {
 fn offsets_that_are_refused_leave_the_transaction_as_the_refusal_says() {
     // Whether they may be sent again, and whether it may be aborted.
     for (error, expected) in [
-        (ErrorCode::NotCoordinator, [true, true]),
         (ErrorCode::IllegalGeneration, [false, true]),
         (ErrorCode::TransactionAbortable, [false, true]),
         (ErrorCode::ProducerFenced, [false, false]),

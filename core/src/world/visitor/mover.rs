@@ -15,7 +15,7 @@ use crate::{
         ClientCall, ClientError, Question, Reply,
         question::{Acks, Addition, GroupMember, PartitionOffset},
     },
-    ids::{BrokerId, Offset},
+    ids::Offset,
     time::Instant,
     world::{
         history::{History, Key, Recorded, Transfer, TransferEnd},
@@ -52,11 +52,8 @@ pub(super) enum Move {
         key: Key,
         values: Vec<u64>,
     },
-    /// Who coordinates its group.
-    Find,
     /// Up to where it has read.
     Tell {
-        coordinator: BrokerId,
         offset: Offset,
     },
     End {
@@ -76,8 +73,6 @@ pub(super) struct Mover {
     offset: Option<Offset>,
     /// It says so before that ends.
     tells_offset: bool,
-    /// Of its group.
-    coordinator: Option<BrokerId>,
     commits_since: Option<Instant>,
     has_failed: bool,
     rests_until: Instant,
@@ -98,7 +93,6 @@ pub(super) fn of(swarm: &Swarm, index: u32) -> Option<(Mover, String)> {
             added: Vec::new(),
             offset: None,
             tells_offset: false,
-            coordinator: None,
             commits_since: None,
             has_failed: false,
             rests_until: Instant::default(),
@@ -149,15 +143,14 @@ impl Visitor {
                 self.mover.iter_mut().for_each(|mover| mover.values.extend(values.iter().map(|value| (key, *value))));
                 Move::Send { key, values }
             }
-            Stage::Open(_) if mover.tells_offset && !mover.has_failed => match mover.coordinator {
-                None => Move::Find,
-                Some(_) if self.options.is_before_kip_890 && !mover.added.contains(&offsets) => Move::Add(offsets),
-                Some(coordinator) => {
-                    let offset = self.next_value() as Offset;
-                    self.mover.iter_mut().for_each(|mover| (mover.offset, mover.tells_offset) = (Some(offset), false));
-                    Move::Tell { coordinator, offset }
+            Stage::Open(_) if mover.tells_offset && !mover.has_failed => {
+                if self.options.is_before_kip_890 && !mover.added.contains(&offsets) {
+                    return Some(self.ask_move(swarm, now, Move::Add(offsets)));
                 }
-            },
+                let offset = self.next_value() as Offset;
+                self.mover.iter_mut().for_each(|mover| (mover.offset, mover.tells_offset) = (Some(offset), false));
+                Move::Tell { offset }
+            }
             Stage::Open(_) => {
                 let is_committed = !mover.has_failed && self.rng.below(4) > 0;
                 (mover.stage, mover.commits_since) = (Stage::Ending { is_committed }, is_committed.then_some(now));
@@ -177,19 +170,18 @@ impl Visitor {
                 let to = (topic_name(key.topic), key.partition);
                 Question::Produce(self.records(swarm, now, (&to.0, to.1), values, Acks::All))
             }
-            Move::Find => Question::FindCoordinator { group: group_of(self.index) },
-            Move::Tell { coordinator, offset } => self.tell_offset(*coordinator, *offset),
+            Move::Tell { offset } => self.tell_offset(*offset),
             Move::End { is_committed } => Question::EndTransaction { is_committed: *is_committed },
         };
         self.ask(now, What::Move(next), question)
     }
 
-    fn tell_offset(&self, coordinator: BrokerId, offset: Offset) -> Question {
+    fn tell_offset(&self, offset: Offset) -> Question {
         // It is no member: nobody else reads for its group.
         let member = GroupMember { group: group_of(self.index), epoch: -1, ..GroupMember::default() };
         let (topic, partition) = (topic_name(0), 0);
         let offsets = vec![PartitionOffset::new(topic, partition, offset)];
-        Question::SendOffsetsToTransaction { coordinator, member, offsets }
+        Question::SendOffsetsToTransaction { member, offsets }
     }
 
     pub(super) fn on_moved(
@@ -223,9 +215,7 @@ impl Visitor {
                     history.push(Recorded { visitor: self.index, begun, ended: now, operation });
                 }
             }
-            (Move::Find, Ok(Reply::Coordinator(broker))) => mover.coordinator = Some(*broker),
-            (Move::Tell { .. }, Ok(_)) => {}
-            (Move::Find | Move::Tell { .. }, _) => (mover.coordinator, mover.has_failed) = (None, true),
+            (Move::Tell { .. }, result) => mover.has_failed |= result.is_err(),
             (Move::End { is_committed }, Ok(_)) => {
                 mover.finish(if is_committed { TransferEnd::Committed } else { TransferEnd::Aborted }, history);
                 mover.stage = Stage::Ready;

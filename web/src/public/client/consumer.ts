@@ -18,6 +18,16 @@ export interface PartitionOffset extends TopicPartition {
   metadata?: string;
 }
 
+/** Who a consumer is in its group: Kafka's `ConsumerGroupMetadata`. */
+export interface GroupMetadata {
+  groupId: string;
+  /** Empty, and the generation -1, of one that was assigned its partitions by hand. */
+  memberId: string;
+  /** By KIP-848, the member's epoch. */
+  generationId: number;
+  groupInstanceId: string | null;
+}
+
 export interface Place extends TopicPartition {
   /** Of the next record to be read; 'latest' is behind all that there are. */
   offset: bigint | 'earliest' | 'latest';
@@ -246,6 +256,11 @@ export class Consumer implements AsyncDisposable {
       this.#client.ask({ commit: { offsets: offsets ?? (await this.#given()) } }),
     ]);
     await kept;
+  }
+
+  /** For `sendOffsetsToTransaction`, each time anew. Rejects with UNKNOWN_MEMBER_ID where it has lost its place, or has none yet. */
+  async groupMetadata(): Promise<GroupMetadata> {
+    return (await this.#inTurn(() => this.#client.ask({ groupMetadata: {} }))) as GroupMetadata;
   }
 
   /** Null: as the engine has it, which knows the leaders' epochs too. */

@@ -3,6 +3,7 @@
 import { LazyClient, type Clients, type NewMessage, type TransactionStep } from '../../internal/clients.js';
 import { checkNames, checkRecords, RECORD } from '../../internal/given.js';
 import type { ClusterOptions, NewRecord, Pipeline, ProduceRequest } from '../types.js';
+import type { GroupMetadata, PartitionOffset } from './consumer.js';
 
 export interface ProducerOptions {
   /** By Kafka's names: 'linger.ms', 'acks', 'enable.idempotence', … */
@@ -70,6 +71,16 @@ export class Producer implements AsyncDisposable {
   async beginTransaction(): Promise<void> {
     this.#hasBegunTransactions = true;
     await this.#transact('begin');
+  }
+
+  /**
+   * Up to where a consumer has read, which counts with what is sent or not at all: so each record has its effect exactly once.
+   * That consumer needs 'enable.auto.commit=false', and has to `seek` back after an abort. Where the group refuses them, as it
+   * does once their partitions are somebody else's, the transaction can only be aborted.
+   */
+  async sendOffsetsToTransaction(offsets: PartitionOffset[], group: GroupMetadata): Promise<void> {
+    checkNames("a group's metadata", group, { groupId: 1, memberId: 1, generationId: 1, groupInstanceId: 1 });
+    await this.#client.ask({ offsets, group });
   }
 
   async commitTransaction(): Promise<void> {

@@ -121,6 +121,14 @@ fn a_commit_of_its_own_accord_does_not_go_behind_what_the_application_has_commit
 }
 
 #[test]
+fn who_has_lost_his_partitions_gives_no_producer_a_name_to_commit_in() {
+    let mut stage = Stage::member(&[("max.poll.interval.ms", "1000")], &[0]);
+    assert!(stage.consumer.group_metadata().is_ok_and(|member| member.epoch > 0 && !member.id.is_empty()));
+    stage.wait(INTERVAL);
+    assert_eq!(stage.consumer.group_metadata(), Err(ErrorCode::UnknownMemberId.into()));
+}
+
+#[test]
 fn who_has_lost_his_partitions_is_not_told_that_they_are_committed() {
     let mut stage = Stage::member(&[("max.poll.interval.ms", "1000")], &[0]);
     stage.wait(INTERVAL);
