@@ -11,6 +11,12 @@ impl Instant {
         Self(millis * 1000)
     }
 
+    /// The next multiple of `every`. What is first due then is not put off by being begun anew.
+    pub fn next_round(self, every: Duration) -> Self {
+        let micros = (Self(0) + every).0.max(1);
+        Self(self.0 - self.0 % micros) + every
+    }
+
     /// Time passed since `earlier`, zero if that lies ahead.
     pub const fn since(self, earlier: Self) -> Duration {
         Duration::from_micros(self.0.saturating_sub(earlier.0))
@@ -74,6 +80,11 @@ pub struct Now {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_round_ends_at_the_same_time_whenever_it_is_begun() {
+        assert_eq!([20, 29, 30].map(|now| Instant(now).next_round(Duration::from_micros(10)).0), [30, 30, 40]);
+    }
 
     /// A config may say so. Its microseconds are a multiple of 2^64.
     #[test]

@@ -170,8 +170,9 @@ impl Shard for TransactionCoordinator {
             unmarked: SortedMap::new(),
             is_new: true,
             is_bumping: false,
-            timeout_check_at: now.monotonic + options.timeout_check,
-            expiration_check_at: now.monotonic + options.expiration_check,
+            // Kafka has one timer for a broker: a partition that moves often is looked at all the same.
+            timeout_check_at: now.monotonic.next_round(options.timeout_check),
+            expiration_check_at: now.monotonic.next_round(options.expiration_check),
             decisions: Vec::new(),
             told: Vec::new(),
         }
