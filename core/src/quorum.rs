@@ -175,6 +175,9 @@ pub struct Quorum {
     high_watermark: Offset,
     /// The last epoch in which it fetched from the leader or, as the leader, committed; else the one that it began in.
     led_in: LeaderEpoch,
+    /// It has lost its log and not caught up since, so it cannot tell who lacks what it once helped to commit (Q3): it gives no
+    /// vote, to itself neither.
+    is_abstaining: bool,
     links: Links,
     /// Whom it asked last, as an observer that looks for the leader.
     asked: Option<BrokerId>,
@@ -208,6 +211,7 @@ impl Quorum {
             log,
             high_watermark: 0,
             led_in: state.epoch,
+            is_abstaining: false,
             links: Links::default(),
             asked: None,
             version: 0,

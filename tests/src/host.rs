@@ -77,6 +77,8 @@ pub struct Membership {
     pub peers: Vec<(BrokerId, Address)>,
     /// Those of them that vote.
     pub voters: Vec<BrokerId>,
+    /// Those that have lost their log dirs.
+    pub emptied: Vec<BrokerId>,
     /// `process.roles`: whether it keeps partitions.
     pub is_broker: bool,
 }

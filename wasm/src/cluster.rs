@@ -125,13 +125,12 @@ impl Cluster {
         let world = World::new().map_err(|why| Refusal::new("no-storage", format!("{why:?}")))?;
         let Opened { shelf, storages, lock } = door::open(&options, staged).await?;
         let (brokers, cluster_id) = (storages.len() as u16, home::cluster_id(&storages).await);
-        let mut home = Home { world, options, shelf, brokers, cluster_id, listener };
-        let emptied = emptied::find(&storages).await;
+        let emptied = emptied::find(&storages).await?;
+        let mut home = Home { world, options, shelf, brokers, cluster_id, emptied, listener };
         let progress = Progress::new(storages.len(), &home.listener);
         let starting = storages.into_iter().zip(1..).map(async |(storage, id)| {
             let seat = Seat::new(BrokerId(id), storage.as_ref().ok().and_then(PageStorage::as_memory));
             let started = match storage {
-                Ok(_) if emptied.contains(&id) => Err(emptied::refusal()),
                 Ok(storage) => home.start(seat.id, storage, progress.of(id as usize - 1)).await,
                 Err(why) => Err(why),
             };
@@ -142,7 +141,7 @@ impl Cluster {
             Rc::new(seat)
         });
         let seats = together::all(starting).await;
-        check_enough(&seats)?;
+        check_enough(&seats, &home.emptied)?;
         home.cluster_id = seats.iter().find_map(|seat| seat.cluster_id()).unwrap_or(home.cluster_id);
         let client = PageClient::start(&home.world, seats.iter().map(|seat| client_address(seat.id)).collect());
         let inner = Inner {
@@ -161,12 +160,9 @@ impl Cluster {
         };
         let cluster = Self(Rc::new(inner));
         // After each, since the last one would wait for a quorum for ever.
-        let serving = seats.iter().map(async |seat| cluster.serve(seat).await.or_else(|_| check_enough(&seats)));
+        let check = |_| check_enough(&seats, &cluster.0.home.emptied);
+        let serving = seats.iter().map(async |seat| cluster.serve(seat).await.or_else(check));
         together::try_all(serving).await.inspect_err(|_| cluster.kill())?;
-        for id in emptied {
-            // Its seat tells why not.
-            let _ = cluster.start_broker(id).await;
-        }
         together::all(seats.iter().map(|seat| seat.ask(Question::Settled))).await;
         Ok(cluster)
     }
@@ -319,10 +315,11 @@ impl Progress {
 }
 
 /// With fewer than most of them there is no quorum. Want of room is told first: for that a start knows a remedy.
-fn check_enough(seats: &[Rc<Seat>]) -> Result<(), Refusal> {
+fn check_enough(seats: &[Rc<Seat>], emptied: &[i32]) -> Result<(), Refusal> {
+    let voting = seats.iter().filter(|seat| seat.trouble.borrow().is_none() && !emptied.contains(&seat.id.0)).count();
     let troubles: Vec<_> = seats.iter().filter_map(|seat| seat.trouble.borrow().clone()).collect();
     match troubles.iter().find(|why| why.code == "no-room").or(troubles.first()) {
-        Some(why) if (seats.len() - troubles.len()) * 2 <= seats.len() => Err(why.clone()),
+        Some(why) if voting * 2 <= seats.len() => Err(why.clone()),
         _ => Ok(()),
     }
 }

@@ -62,6 +62,8 @@ pub struct ClusterOptions {
     pub registration: RegistrationOptions,
     /// No two processes ever have one id (`ControllerOptions::ids_are_locked`).
     pub ids_are_locked: bool,
+    /// Members that the host has found without a metadata log, where others have one (decision 37).
+    pub emptied: Vec<BrokerId>,
     /// `metadata.max.idle.interval.ms`.
     pub idle_interval: Duration,
     /// The highest `kraft.version` that this node speaks: an older build's is lower.
@@ -84,6 +86,7 @@ impl ClusterOptions {
             quorum: QuorumOptions::default(),
             registration: RegistrationOptions::default(),
             ids_are_locked: false,
+            emptied: Vec::new(),
             idle_interval: Self::IDLE_INTERVAL,
             kraft_version_max: KRAFT_VERSIONS.max_supported_version,
             snapshot_bytes: BYTES_BETWEEN,
@@ -121,7 +124,7 @@ impl Cluster {
         options: ClusterOptions,
         broker: &mut Broker,
         directory: DirectoryId,
-        found: FoundLog,
+        mut found: FoundLog,
     ) -> Self {
         let catalog = &broker.topics().catalog;
         let key = ReplicaKey { id: catalog.broker, directory };
@@ -129,6 +132,7 @@ impl Cluster {
         let controller = ControllerOptions {
             config: catalog.started_config().clone(),
             ids_are_locked: options.ids_are_locked,
+            emptied: options.emptied.clone(),
             no_op_interval: options.idle_interval,
             ..ControllerOptions::new(member.cluster_id.clone(), key.id)
         };
@@ -142,6 +146,7 @@ impl Cluster {
             links.give(*peer, address.clone());
         }
         let voters = Voters::new(options.voters.keys().copied().map(key_of));
+        found.note_emptied(key.id, &voters, &options.emptied);
         Self {
             log: MetadataLog::open(turn, broker.dir_mut(), found, (key, voters), options.quorum),
             controller: Controller::new(controller, Image::default(), 0),

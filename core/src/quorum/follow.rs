@@ -117,6 +117,8 @@ impl Quorum {
         if !self.is_from_leader(scene, from) {
             return;
         }
+        // By what is durable. All that earlier leaders have committed lies before the first record of this one.
+        self.is_abstaining &= self.log.last().epoch < self.state.epoch || self.log.end < high_watermark;
         if !records.is_empty() {
             let mut epochs = records.epochs.iter().peekable();
             while let Some((epoch, _)) = epochs.next() {

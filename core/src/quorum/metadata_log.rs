@@ -111,6 +111,8 @@ pub struct MetadataLog {
     state: State,
     /// The election state that storage has, and those on their way to it.
     durable: ElectionState,
+    /// What the quorum is opened with, after a commit that failed too.
+    is_abstaining: bool,
     persisting: VecDeque<(u64, ElectionState)>,
     /// Only rises, while this process lives.
     high_watermark: Offset,
@@ -325,6 +327,7 @@ impl MetadataLog {
             self.log.take_back(turn, dir);
             self.history.truncate(self.log.log_end_offset());
         }
+        self.is_abstaining &= self.quorum().is_none_or(|quorum| quorum.is_abstaining);
         match self.state {
             // It reads on: what it found was durable.
             State::Loading(_) if !matches!(state, DirState::Offline(_)) => {}

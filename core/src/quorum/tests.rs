@@ -55,6 +55,24 @@ fn who_led_before_a_crash_has_resigned() {
     assert_eq!((quorum.role().name(), quorum.standing().epoch), ("unattached", 4));
 }
 
+/// Q3.
+#[test]
+fn who_has_lost_its_log_votes_once_it_has_caught_up() {
+    // Its log, and the high watermark of who leads in epoch 3.
+    for (epoch, end, high_watermark, is_granted) in [(2, 9, 0, false), (3, 9, 10, false), (3, 9, 9, true)] {
+        let (mut rng, mut acts, mut log) = (Rng::new(1), Vec::new(), LogFacts::default());
+        let mut scene = Scene { now: Instant(0), rng: &mut rng, acts: &mut acts };
+        log.append(epoch, end);
+        let state = ElectionState { epoch: 3, leader: Some(BrokerId(2)), voted: None };
+        let voters = Voters::new([key(1), key(2), key(3)]);
+        let mut quorum = Quorum::open(QuorumOptions::default(), key(1), voters, (state, log), &mut scene);
+        quorum.is_abstaining = true;
+        quorum.on_fetched(&mut scene, BrokerId(2), high_watermark, Records::default());
+        let said = quorum.on_vote(&mut scene, 4, (key(3), key(1)), LogPosition { epoch, offset: end }, false);
+        assert_eq!(said, Ok(Said::Vote { is_granted }), "epoch {epoch}, committed up to {high_watermark}");
+    }
+}
+
 /// L1, and every log the same.
 #[test]
 fn members_agree_when_nothing_goes_wrong() {

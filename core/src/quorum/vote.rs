@@ -24,9 +24,9 @@ impl Quorum {
 
     /// Its own vote is counted when the state it was given in is durable (Q5). A pre-vote changes no state.
     pub(super) fn count_own_vote(&mut self, scene: &mut Scene<'_>) {
-        let (durable, me, is_voter) = (self.durable_version, self.me.id, self.is_voter());
+        let (durable, me, votes) = (self.durable_version, self.me.id, self.is_voter() && !self.is_abstaining);
         let Some(ballot) = ballot_of(&mut self.role) else { return };
-        if is_voter && ballot.version <= durable && ballot.granted.insert(me) {
+        if votes && ballot.version <= durable && ballot.granted.insert(me) {
             self.count(scene);
         }
     }
@@ -48,7 +48,10 @@ impl Quorum {
         match self.role {
             Role::Prospective(_) if is_won => self.enter_candidate(scene, self.state.epoch + 1),
             Role::Prospective(_) if is_lost => self.give_up(scene),
-            Role::Candidate(_) if is_won => self.enter_leader(scene, granting),
+            Role::Candidate(_) if is_won => {
+                self.is_abstaining = false;
+                self.enter_leader(scene, granting);
+            }
             // A candidate that lost waits out its time, which is drawn: somebody else may have won.
             _ => {}
         }
@@ -70,6 +73,9 @@ impl Quorum {
         }
         if epoch > self.state.epoch {
             self.enter_epoch(scene, epoch);
+        }
+        if self.is_abstaining {
+            return Ok(Said::Vote { is_granted: false });
         }
         let is_up_to_date = last >= self.log.last();
         if is_pre_vote {

@@ -107,6 +107,7 @@ impl Cluster {
             cluster_id: shared.as_ref().and_then(|dir| dir.cluster_id.clone()).unwrap_or_else(new_cluster_id),
             peers,
             voters: voting.map(|index| BrokerId(i32::from(index) + 1)).collect(),
+            emptied: Vec::new(),
             is_broker: true,
         });
         let neighbours = Neighbours::default();
@@ -218,6 +219,8 @@ impl Cluster {
             let mut options = seat.options.clone();
             if let Some((membership, found)) = options.membership.as_mut().zip(found.as_ref()) {
                 membership.voters = found.for_node(options.id);
+                membership.emptied =
+                    membership.peers.iter().map(|(id, _)| *id).filter(|id| found.is_emptied(*id)).collect();
             }
             seat.life += 1;
             seat.state = State::Up(match &self.program {

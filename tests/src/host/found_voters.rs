@@ -22,6 +22,8 @@ pub(super) struct FoundVoters {
     current: Voters,
     /// Of those that it has named, who has the log dir that it was named with. `None`: none are named.
     intact: Option<Vec<BrokerId>>,
+    /// Who has a metadata log, voter or not.
+    with_log: Vec<BrokerId>,
 }
 
 impl FoundVoters {
@@ -46,7 +48,13 @@ impl FoundVoters {
             ));
         }
         let intact = are_named.then(|| voting().map(|dir| dir.key.id).collect());
-        Ok(Self { first: first.to_vec(), current, intact })
+        let with_log = log_dirs.iter().filter(|dir| dir.log.is_some()).map(|dir| dir.key.id).collect();
+        Ok(Self { first: first.to_vec(), current, intact, with_log })
+    }
+
+    /// It has no metadata log, and others have.
+    pub fn is_emptied(&self, node: BrokerId) -> bool {
+        !self.with_log.is_empty() && !self.with_log.contains(&node)
     }
 
     /// Those that a node goes by until its own log names some. One on a new disk observes: by the first ones it might elect itself.

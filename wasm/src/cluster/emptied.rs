@@ -1,7 +1,4 @@
-//! Brokers whose databases were lost since the cluster last ran.
-//!
-//! Such a one has forgotten what it agreed to, and would vote for any metadata log. Whoever has a log of a topic which that one lacks
-//! removes it. So it starts only once the others serve; and where they are too few for that, the cluster is not opened.
+//! Brokers whose databases were lost since the cluster last ran (decision 37).
 
 use ottla_core::{
     host::Storage,
@@ -12,7 +9,10 @@ use ottla_js::error::Refusal;
 use crate::storage::PageStorage;
 
 /// Their ids. None where nobody has records to lose.
-pub(super) async fn find(storages: &[Result<PageStorage, Refusal>]) -> Vec<i32> {
+///
+/// # Errors
+/// Where most are: they could elect one of their own, and whoever has a log of a topic which that one lacks removes it.
+pub(super) async fn find(storages: &[Result<PageStorage, Refusal>]) -> Result<Vec<i32>, Refusal> {
     let (mut emptied, mut has_records) = (Vec::new(), false);
     let of_metadata = layout::partition_dir(METADATA_TOPIC, 0);
     for (storage, id) in storages.iter().zip(1..) {
@@ -29,9 +29,9 @@ pub(super) async fn find(storages: &[Result<PageStorage, Refusal>]) -> Vec<i32> 
         }
     }
     // A broker on its own has no metadata log.
-    if has_records && storages.len() > 1 { emptied } else { Vec::new() }
-}
-
-pub(super) fn refusal() -> Refusal {
-    Refusal::new("cannot-open", "most brokers' databases are lost or damaged, and the other's logs would be removed")
+    if !has_records || storages.len() == 1 {
+        return Ok(Vec::new());
+    }
+    let why = "most brokers' databases are lost or damaged, and the other's logs would be removed";
+    if emptied.len() * 2 > storages.len() { Err(Refusal::new("cannot-open", why)) } else { Ok(emptied) }
 }

@@ -48,10 +48,12 @@ pub struct Home {
     pub brokers: u16,
     /// A broker on its own has it in its catalog.
     pub cluster_id: String,
+    /// Whose databases were lost when it was opened.
+    pub emptied: Vec<i32>,
     pub listener: Rc<dyn Listener>,
 }
 
-/// Which broker of which cluster one in a Worker of its own is to be.
+/// Which broker of which cluster one is to be.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Place {
@@ -59,6 +61,7 @@ pub struct Place {
     broker: i32,
     brokers: u16,
     cluster_id: String,
+    emptied: Vec<i32>,
 }
 
 /// A broker that has a Worker to itself. It ends with that.
@@ -70,12 +73,12 @@ pub async fn start_apart(
 ) -> Result<Rc<Broker>, Refusal> {
     let world = World::new().map_err(|why| Refusal::new("no-storage", format!("{why:?}")))?;
     world.router.join(None, port);
-    let (id, database) = (BrokerId(place.broker), &place.database);
+    let database = &place.database;
     // Until the Worker before is quite gone, it may still write.
     let lock = WebLock::take(&lock_name(database), PATIENCE).await.ok().flatten();
     std::mem::forget(lock.ok_or_else(|| Refusal::new("in-use", format!("`{database}` is in use")))?);
     let storage = IdbStorage::open_existing(database, durability(options)).await.map_err(Refusal::of_opening)?;
-    let options = node_options(options, id, (place.brokers, &place.cluster_id))?;
+    let options = node_options(options, place)?;
     Broker::start(&world, options, PageStorage::Idb(storage), on_recovery).await
 }
 
@@ -110,7 +113,7 @@ impl Home {
             let launch = |port: MessagePort| self.listener.launch(&place, port, on_recovery);
             Process::launch(&self.world.router, host(id), launch).await?
         } else {
-            let options = node_options(&self.options, id, (self.brokers, &self.cluster_id))?;
+            let options = node_options(&self.options, &self.place(id))?;
             Process::Here(Broker::start(&self.world, options, storage, on_recovery).await?)
         };
         let found = told(process.ask(Question::Committed)).await?;
@@ -126,7 +129,13 @@ impl Home {
     }
 
     fn place(&self, id: BrokerId) -> Place {
-        Place { database: self.database(id), broker: id.0, brokers: self.brokers, cluster_id: self.cluster_id.clone() }
+        Place {
+            database: self.database(id),
+            broker: id.0,
+            brokers: self.brokers,
+            cluster_id: self.cluster_id.clone(),
+            emptied: self.emptied.clone(),
+        }
     }
 }
 
@@ -142,9 +151,8 @@ pub fn host(id: BrokerId) -> String {
     format!("broker-{id}")
 }
 
-/// A broker of so many, and of which cluster. One on its own has its cluster's id in its catalog.
-fn node_options(options: &StartOptions, id: BrokerId, of: (u16, &str)) -> Result<NodeOptions, Refusal> {
-    let (brokers, cluster_id) = of;
+fn node_options(options: &StartOptions, place: &Place) -> Result<NodeOptions, Refusal> {
+    let (id, brokers) = (BrokerId(place.broker), place.brokers);
     let (config, seed) = (options.broker_config(brokers)?, random::seed());
     let network = NetworkLimits { requests_in_hand_max: REQUESTS_IN_HAND_MAX, ..NetworkLimits::default() };
     let alone = NodeOptions { id, config, seed, network, ..NodeOptions::new(client_address(id)) };
@@ -157,10 +165,11 @@ fn node_options(options: &StartOptions, id: BrokerId, of: (u16, &str)) -> Result
         registration: REGISTRATION,
         // The cluster's lock is ours, and a seat has one broker at a time.
         ids_are_locked: true,
+        emptied: place.emptied.iter().copied().map(BrokerId).collect(),
         idle_interval: IDLE_INTERVAL,
         ..ClusterOptions::new(voters.collect(), address(id, PEER_PORT))
     };
-    Ok(NodeOptions { cluster_id: Some(cluster_id.to_owned()), cluster: Some(cluster), ..alone })
+    Ok(NodeOptions { cluster_id: Some(place.cluster_id.clone()), cluster: Some(cluster), ..alone })
 }
 
 /// As many as an idempotent producer sends ahead. With Kafka's 1 each would wait for a transaction of its own.

@@ -213,6 +213,25 @@ describe.each(BROWSERS)('in %s', (browserName, startBrowser) => {
     expect(found).toEqual([['serving', 'serving', 'serving'], ['kept'], 'cannot-open', 'cannot-open', 1]);
   });
 
+  test('whichever database is lost, a topic that needs one replica in sync is led again', async () => {
+    const found = await tab.look<object>(`${PRELUDE}
+      const options = { name: 'anew', workers: 'each' };
+      let cluster = await Cluster.start(options);
+      await cluster.createTopic({ name: 't', partitions: 1, configs: { 'min.insync.replicas': '1' } });
+      await cluster.produce({ topic: 't', partition: 0, records: [{ value: 'kept' }] });
+      const result = [];
+      for (const broker of [1, 2, 3]) {
+        while ((await cluster.topics())[0].partitions[0].inSync.length < 3) await rest(50);
+        await cluster.stop();
+        await new Promise(done => (indexedDB.deleteDatabase('ottla-anew.' + broker).onsuccess = done));
+        cluster = await Cluster.start(options);
+        result.push(...(await values(cluster, 't', 0)));
+      }
+      cluster.kill();
+      return result;`);
+    expect(found).toEqual(['kept', 'kept', 'kept']);
+  });
+
   // The rates and times are promised for Chromium.
   if (browserName !== 'chromium') return;
 

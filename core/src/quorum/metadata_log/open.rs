@@ -25,6 +25,7 @@ pub struct FoundLog {
     pub state: ElectionState,
     /// Whole snapshots and their sizes.
     pub snapshots: Vec<(LogPosition, u64)>,
+    is_abstaining: bool,
 }
 
 /// Reads all there is before it takes part: which voters there are is in it.
@@ -47,7 +48,13 @@ impl FoundLog {
         };
         let snapshots = opened.checkpoints.into_iter();
         let snapshots = snapshots.map(|(offset, epoch, size)| (LogPosition { epoch, offset }, size)).collect();
-        Ok(Self { log, state, snapshots })
+        Ok(Self { log, state, snapshots, is_abstaining: false })
+    }
+
+    /// These have lost their logs. One of them gives no vote until it has caught up, unless the others are too few to elect anybody.
+    pub fn note_emptied(&mut self, me: BrokerId, voters: &Voters, emptied: &[BrokerId]) {
+        let intact = voters.ids().filter(|id| !emptied.contains(id)).count();
+        self.is_abstaining = emptied.contains(&me) && self.log.log_end_offset() == 0 && intact >= voters.majority();
     }
 }
 
@@ -60,7 +67,7 @@ impl MetadataLog {
         (me, voters): (ReplicaKey, Voters),
         options: QuorumOptions,
     ) -> Self {
-        let FoundLog { log, state, snapshots } = found;
+        let FoundLog { log, state, snapshots, is_abstaining } = found;
         let config = TopicConfig { flush_messages: 1, segment_bytes: SEGMENT_BYTES, ..TopicConfig::default() };
         let mut opened = Self {
             me,
@@ -70,6 +77,7 @@ impl MetadataLog {
             log,
             state: State::Loading(Loading::default()),
             durable: state,
+            is_abstaining,
             persisting: VecDeque::new(),
             high_watermark: 0,
             acts: VecDeque::new(),
@@ -108,6 +116,7 @@ impl MetadataLog {
         let mut scene = Scene { now: turn.now.monotonic, rng: turn.rng, acts: &mut acts };
         let found = (self.durable, facts);
         let mut quorum = Quorum::open(self.options, self.me, self.current_voters(), found, &mut scene);
+        quorum.is_abstaining = self.is_abstaining;
         quorum.know(self.voters.ids());
         self.tell_voters();
         self.state = State::Member(Box::new(quorum));

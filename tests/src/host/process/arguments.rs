@@ -26,6 +26,9 @@ pub struct BrokerArguments {
     /// Those of its peers that vote
     #[arg(long = "voter", value_name = "ID")]
     voters: Vec<i32>,
+    /// Those that have lost their log dirs
+    #[arg(long, value_name = "ID")]
+    emptied: Vec<i32>,
     /// It votes and keeps no partitions
     #[arg(long)]
     is_controller: bool,
@@ -64,10 +67,13 @@ impl BrokerArguments {
         for (name, value) in &options.configs {
             add("--config", format!("{name}={value}").into());
         }
-        if let Some(Membership { cluster_id, peers, voters, is_broker }) = &options.membership {
+        if let Some(Membership { cluster_id, peers, voters, emptied, is_broker }) = &options.membership {
             add("--cluster-id", cluster_id.into());
             for id in voters {
                 add("--voter", id.to_string().into());
+            }
+            for id in emptied {
+                add("--emptied", id.to_string().into());
             }
             for (id, Address { host, port }) in peers {
                 add("--peer", format!("{id}@{host}:{port}").into());
@@ -80,11 +86,12 @@ impl BrokerArguments {
     }
 
     pub fn options(self) -> Options {
-        let Self { id, port, data, configs, cluster_id, voters, is_controller, peers } = self;
+        let Self { id, port, data, configs, cluster_id, voters, emptied, is_controller, peers } = self;
         let membership = cluster_id.map(|cluster_id| Membership {
             cluster_id,
             peers,
             voters: voters.into_iter().map(BrokerId).collect(),
+            emptied: emptied.into_iter().map(BrokerId).collect(),
             is_broker: !is_controller,
         });
         Options { id: BrokerId(id), port, storage: StorageOption::Files(data), configs, membership }
@@ -116,7 +123,8 @@ mod tests {
         };
         let voters = vec![BrokerId(1), BrokerId(2)];
         // An id may begin with a dash.
-        let broker = Membership { cluster_id: "-x_".to_owned(), peers, voters, is_broker: true };
+        let broker =
+            Membership { cluster_id: "-x_".to_owned(), peers, voters, emptied: vec![BrokerId(1)], is_broker: true };
         let controller = Membership { is_broker: false, ..broker.clone() };
         let member = |membership| Options { membership: Some(membership), ..alone.clone() };
         for options in [member(broker), member(controller), alone.clone()] {

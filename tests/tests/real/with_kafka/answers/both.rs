@@ -66,6 +66,7 @@ static CLUSTER: LazyLock<SocketAddr> = LazyLock::new(|| {
         cluster_id: "b3R0bGEtdGVzdHMtYXNrLQ".to_owned(),
         peers: vec![(BrokerId(1), address)],
         voters: vec![BrokerId(1)],
+        emptied: Vec::new(),
         is_broker: true,
     };
     start(Options { membership: Some(membership), ..Options::default() })

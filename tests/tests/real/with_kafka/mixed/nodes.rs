@@ -94,7 +94,13 @@ impl Nodes {
             port: self.ports[&id].0,
             storage: StorageOption::Files(self.log_dir(id)),
             configs,
-            membership: Some(Membership { cluster_id: CLUSTER_ID.to_owned(), peers, voters, is_broker: true }),
+            membership: Some(Membership {
+                cluster_id: CLUSTER_ID.to_owned(),
+                peers,
+                voters,
+                emptied: Vec::new(),
+                is_broker: true,
+            }),
         };
         let on_ready = Box::new(move |result| _ = ready.send(result));
         let host = Host::begin(options, Neighbours::default(), Box::new(|_, _| {}), on_ready);
