@@ -10,6 +10,7 @@ import type { RunningCluster } from './cluster.js';
 import { emptyModel, ended, fold, together, type Model } from './model.js';
 import { spokesman, standstillOf } from './quorum.js';
 import type { BrokerStanding, MetadataRecord, Status, Topic, Trace } from '../public/types.js';
+import { timeOrigin } from './time-origin.js';
 
 const TRACE_EVERY = 200;
 /** While the traces tell of something; at rest less often. */
@@ -225,7 +226,7 @@ export class Live extends Changing {
 
 /** Each Worker's clock begins when it does: by its own, all that a broker does after a restart would seem long ago. */
 function onPageClock(trace: Trace): Trace {
-  const began = performance.timeOrigin;
+  const began = timeOrigin();
   const later = Math.round((trace.began - began) * 1e3);
   return { ...trace, began, events: trace.events.map(event => ({ ...event, at: event.at + later })) };
 }

@@ -249,12 +249,6 @@ function isOfPeers(peers: DraftPeers, event: TraceEvent): boolean {
   return isOpen;
 }
 
-/** Another process runs in the broker's place: nothing that was open before is. */
-function begin(draft: Draft): void {
-  dropOpen(draft);
-  draft.connections.clear();
-}
-
 /** Whatever was under way may have ended in the part that was missed; what goes on will be seen again. */
 function forgetOpen(draft: Draft, missed: bigint): void {
   draft.missed += missed;
@@ -267,6 +261,7 @@ function forgetOpen(draft: Draft, missed: bigint): void {
 }
 
 function dropOpen(draft: Draft): void {
+  draft.connections.clear();
   draft.io.clear();
   draft.paused.clear();
   for (const [id, request] of draft.requests) if (request.sent === undefined) draft.requests.delete(id);
@@ -300,6 +295,7 @@ function enter(draft: Draft, event: TraceEvent, stage: Stage, also: Partial<Requ
 
 function receive(draft: Draft, event: TraceEvent): void {
   draft.passed.processor++;
+  draft.connections.add(Number(event['connection']));
   const id = Number(event['request']);
   draft.requests.set(id, {
     id,
@@ -439,7 +435,7 @@ const STEPS: Record<string, (draft: Draft, event: TraceEvent) => void> = {
   BrokerUnfenced: onlyTell,
   BrokerFenced: onlyTell,
   BrokerLeft: onlyTell,
-  BrokerStarted: begin,
+  BrokerStarted: dropOpen,
   BrokerFailed: onlyTell,
   BrokerStopped: onlyTell,
 };

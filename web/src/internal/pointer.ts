@@ -57,6 +57,8 @@ export class PointerSource extends Changing {
   #running: { cluster: RunningCluster; stop: AbortController; bound: RateBound } | undefined;
   #waiting: Record<MovementKind, NewRecord[]> = { pointer: [], touch: [], focus: [] };
   #inFlight = new Set<MovementKind>();
+  /** Their last batch has timed out. Once, that may be a machine that slept. */
+  readonly #late = new Set<MovementKind>();
 
   get isOn(): boolean {
     return this.#running !== undefined;
@@ -145,9 +147,12 @@ export class PointerSource extends Changing {
     try {
       await running.cluster.produce({ topic: POINTER_TOPIC, partition, records });
       this.stored += records.length;
+      this.#late.delete(kind);
       this.changed();
     } catch (error) {
-      if (this.#running === running) this.#fail(error);
+      if (this.#running !== running) return;
+      if (failureOf(error).code !== 'REQUEST_TIMED_OUT' || this.#late.delete(kind)) return this.#fail(error);
+      this.#late.add(kind);
     } finally {
       this.#inFlight.delete(kind);
     }

@@ -8,6 +8,7 @@ import type { Native, NativeBroker, NativeCluster, NativeConnection, NativeImpor
 import { isLabCall, refusedOf, toEngine } from './protocol.js';
 import type { CallName, FromEngine, LabCallName, Port } from './protocol.js';
 import { ServedClients } from './serve-clients.js';
+import { timeOrigin } from './time-origin.js';
 
 /** `native`: what is loaded already. */
 export function serve(port: Port, native?: Native): void {
@@ -258,5 +259,5 @@ function loaded<T>(native: T | undefined): T {
 /** Says in a trace when this thread's clock began, which is its brokers', unless the thread that it comes from has said so. */
 function dated(told: unknown): unknown {
   const isTrace = typeof told === 'object' && told !== null && 'events' in told && Array.isArray(told.events);
-  return isTrace ? { began: performance.timeOrigin, ...told } : told;
+  return isTrace ? { began: timeOrigin(), ...told } : told;
 }

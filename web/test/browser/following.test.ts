@@ -3,15 +3,17 @@
 import { describe, expect, test } from 'vitest';
 import { BROWSERS } from './drive/browsers.js';
 import { PAGE } from './drive/built.js';
-import { oneTab } from './drive/site.js';
+import type { Chromium } from './drive/chromium.js';
+import { oneTab, type Site } from './drive/site.js';
 import type { Tab } from './drive/tab.js';
 
-describe.each(BROWSERS)('in %s', (_, startBrowser) => {
+describe.each(BROWSERS)('in %s', (browserName, startBrowser) => {
   let tab: Tab;
+  let site: Site;
   let written = 0;
 
-  oneTab(PAGE, startBrowser, async (opened, site) => {
-    tab = opened;
+  oneTab(PAGE, startBrowser, async (opened, on) => {
+    [tab, site] = [opened, on];
     await tab.open(`${site.origin}/`);
     await tab.look(`await (await ottla.ready).createTopic({ name: 'orders', partitions: 1 })`);
     await tab.show('messages');
@@ -53,6 +55,36 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
     await isAt(written - 99);
     expect(tab.errors).toEqual([]);
   });
+
+  test('it follows on after a Fetch that has timed out, as one does while the machine sleeps', async () => {
+    await tab.look(`const { cluster } = ottla;
+      cluster.fetch = async () => {
+        delete cluster.fetch;
+        throw Object.assign(new Error('timed out'), { code: 'REQUEST_TIMED_OUT', retriable: true });
+      };`);
+    await write(1);
+    await tab.until('the time-out', `return !Object.hasOwn(ottla.cluster, 'fetch')`);
+    await write(1);
+  });
+
+  // No other browser tells how many nodes it keeps.
+  if (browserName === 'chromium')
+    test('a screen with radio buttons that was left is let go', async () => {
+      const tools = await (site.browser as Chromium).tools();
+      const nodesAfter = async (visits: number) => {
+        for (let visit = 0; visit < visits; visit++) {
+          await tab.show('request-path');
+          await tab.has('.segments');
+          await tab.show('storage');
+        }
+        await tools.send('HeapProfiler.collectGarbage');
+        return (await tools.send('Memory.getDOMCounters')).nodes;
+      };
+      const before = await nodesAfter(2);
+      // It has about a thousand.
+      expect((await nodesAfter(8)) - before).toBeLessThan(3_000);
+      await tab.show('messages');
+    });
 
   test('a hidden page whose records were deleted reads on from what is left', async () => {
     await tab.look(

@@ -129,6 +129,8 @@ test('what was missed is said, and nothing is left open for ever', () => {
   );
   expect(model.missed).toBe(12n);
   expect(Object.values(occupancy(model)).every(count => count === 0)).toBe(true);
+  const opened = folded([event(0, 'ConnectionOpened', { connection: 8, processor: 0, peer: 0 })]);
+  expect([...folded([received(2)], opened, 1n).connections]).toEqual([7]);
   // A request whose beginning was missed is not made up.
   expect(folded(answered, model).requests.size).toBe(0);
 });

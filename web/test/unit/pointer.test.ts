@@ -64,3 +64,14 @@ test('an existing topic is used, and a broker that refuses ends it in words', as
   expect(source.isOn).toBe(false);
   expect(source.failure?.code).toBe('KAFKA_STORAGE_ERROR');
 });
+
+test('one time-out may be a machine that slept, and the second ends it', async () => {
+  const [cluster, source, target] = [new FakeCluster(), new PointerSource(), new EventTarget()];
+  await source.start(cluster, target);
+  for (const isOn of [true, false]) {
+    cluster.failing.set('produce', new FakeError('REQUEST_TIMED_OUT'));
+    target.dispatchEvent(moved(1, 2));
+    await vi.advanceTimersByTimeAsync(300);
+    expect(source.isOn).toBe(isOn);
+  }
+});

@@ -2,8 +2,8 @@
 export const requestPathEn = {
   'path.sum': '{open} in hand · {answered} answered',
   'path.missed': {
-    one: '{count} event came faster than this page could read',
-    other: '{count} events came faster than this page could read',
+    one: '{count} event was missed: the page was hidden, or too slow',
+    other: '{count} events were missed: the page was hidden, or too slow',
   },
   'path.peers': { one: '{count} request of other brokers', other: '{count} requests of other brokers' },
   'path.broker': 'Whose',

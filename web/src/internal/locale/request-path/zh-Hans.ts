@@ -3,7 +3,7 @@ import type { requestPathEn } from './en.js';
 
 export const requestPathZhHans: Record<keyof typeof requestPathEn, Message> = {
   'path.sum': '处理中 {open} · 已应答 {answered}',
-  'path.missed': { other: '有 {count} 个事件来得太快，本页没有读到' },
+  'path.missed': { other: '漏掉了 {count} 个事件：页面当时不可见，或来不及读取' },
   'path.peers': '其他 Broker 的请求 {count} 个',
   'path.broker': '显示',
   'path.all': '所有 Broker',

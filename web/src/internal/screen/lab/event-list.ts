@@ -9,6 +9,7 @@ import { moment } from '../../lab/moment.js';
 import { language, text } from '../../locale.js';
 import type { LabEvent } from '../../../public/types.js';
 import { LabScreen } from './lab-screen.js';
+import { segments } from '../radios.js';
 
 const WHO = ['all', 'broker', 'visitor', 'world'] as const;
 
@@ -48,21 +49,12 @@ export class EventList extends LabScreen {
   }
 
   #whose() {
-    return html`<fieldset class="segments">
-      <legend class="visually-hidden">${text('events.who')}</legend>
-      ${WHO.map(
-        who =>
-          html`<label>
-            <input
-              type="radio"
-              name="events-who"
-              value=${who}
-              .checked=${who === this.#who}
-              @change=${() => this.#narrow(who)}
-            /><span>${text(`events.who.${who}`)}</span>
-          </label>`,
-      )}
-    </fieldset>`;
+    return segments(
+      { name: 'events-who', legend: text('events.who'), words: who => text(`events.who.${who}`) },
+      WHO,
+      this.#who,
+      who => this.#narrow(who),
+    );
   }
 
   #list(events: LabEvent[]) {

@@ -13,6 +13,7 @@ import { text } from '../../locale.js';
 import { shownText } from '../fragments.js';
 import { CoursePart } from './course-part.js';
 import { lessonWords, prose } from './prose.js';
+import { radios } from '../radios.js';
 
 /** Each command on a line of its own. */
 function lines(script: string): TemplateResult[] {
@@ -69,7 +70,7 @@ export class LessonPanel extends CoursePart {
     const isDone = index < course.done;
     const isAsked = index === course.lesson.question.before;
     return html`<li ?data-done=${isDone} aria-current=${isDone ? nothing : 'step'}>
-      ${isAsked ? this.#question() : nothing}
+      ${isAsked ? radios(this.#question()) : nothing}
       <p class="task">
         <span class="sign" aria-hidden="true">${isDone ? '✓' : index + 1}</span>
         <span>

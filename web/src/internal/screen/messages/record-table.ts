@@ -314,13 +314,16 @@ export class RecordTable extends Screen {
     } catch (error) {
       if (stop.signal.aborted) return;
       this.#failure = failureOf(error);
-      if (this.#failure.code === 'OFFSET_OUT_OF_RANGE' && this.#from === 'newest') return void this.#catchUp(stop);
+      const isOvertaken = this.#failure.code === 'OFFSET_OUT_OF_RANGE' && this.#from === 'newest';
+      // A Fetch that waits while the machine sleeps. Where a broker is to blame, reading anew will say so.
+      const hasSlept = this.#failure.code === 'REQUEST_TIMED_OUT' && !this.#isReading;
+      if (isOvertaken || hasSlept) return void this.#catchUp(stop);
       this.#isReading = false;
       this.requestUpdate();
     }
   }
 
-  /** The log's start has overtaken the reader. A hidden page would not hear by itself where it is now, and ask on without a pause. */
+  /** A hidden page would not hear by itself where the log starts now, and ask on without a pause. */
   async #catchUp({ signal }: AbortController): Promise<void> {
     this.#failure = undefined;
     await this.session.live.lookAtTopics().catch(() => {});

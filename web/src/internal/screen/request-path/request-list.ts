@@ -14,6 +14,7 @@ import type { Refuge } from '../focus.js';
 import { rolling } from '../rolling.js';
 import { Screen } from '../screen.js';
 import { topicOf, waitingOf } from './waiting.js';
+import { segments } from '../radios.js';
 
 const SHOWN = 12;
 const EVENTS_SHOWN = 60;
@@ -51,21 +52,7 @@ export class RequestList extends Screen {
       <section class="card requests" aria-labelledby="requests-title">
         <header class="card-bar">
           <h3 id="requests-title" tabindex="-1">${text('requests.title')}</h3>
-          <fieldset class="segments">
-            <legend class="visually-hidden">${text('requests.view')}</legend>
-            ${VIEWS.map(
-              view =>
-                html`<label>
-                  <input
-                    type="radio"
-                    name="requests-view"
-                    value=${view}
-                    .checked=${view === this.#view}
-                    @change=${() => this.#show(view)}
-                  /><span>${text(`requests.view.${view}`)}</span>
-                </label>`,
-            )}
-          </fieldset>
+          ${segments({ name: 'requests-view', legend: text('requests.view'), words: view => text(`requests.view.${view}`) }, VIEWS, this.#view, view => this.#show(view))}
         </header>
         ${this.#asked ? this.#why(this.#asked) : nothing}
         ${this.#view === 'events' ? this.#events() : this.#requests()}
