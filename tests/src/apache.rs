@@ -15,7 +15,8 @@ use ottla_contract::frames;
 
 use crate::{
     client::RawClient,
-    tools::{FOR_SHORT, kafka, path_property, run},
+    java::path_property,
+    tools::{FOR_SHORT, kafka, run},
 };
 
 pub const CLUSTER_ID: &str = "b3R0bGEtdGVzdHMtYXNrLQ";

@@ -9,6 +9,7 @@ pub mod driven;
 pub mod effort;
 pub mod fuzz;
 pub mod host;
+mod java;
 pub mod link;
 pub mod metadata_records;
 pub mod moving;

@@ -126,12 +126,12 @@ impl Cluster {
         let Opened { shelf, storages, lock } = door::open(&options, staged).await?;
         let (brokers, cluster_id) = (storages.len() as u16, home::cluster_id(&storages).await);
         let emptied = emptied::find(&storages).await?;
-        let mut home = Home { world, options, shelf, brokers, cluster_id, emptied, listener };
+        let mut home = Home { world, options, shelf, brokers, cluster_id, listener };
         let progress = Progress::new(storages.len(), &home.listener);
         let starting = storages.into_iter().zip(1..).map(async |(storage, id)| {
             let seat = Seat::new(BrokerId(id), storage.as_ref().ok().and_then(PageStorage::as_memory));
             let started = match storage {
-                Ok(storage) => home.start(seat.id, storage, progress.of(id as usize - 1)).await,
+                Ok(storage) => home.start(seat.id, storage, &emptied, progress.of(id as usize - 1)).await,
                 Err(why) => Err(why),
             };
             match started {
@@ -141,7 +141,7 @@ impl Cluster {
             Rc::new(seat)
         });
         let seats = together::all(starting).await;
-        check_enough(&seats, &home.emptied)?;
+        check_enough(&seats, &emptied)?;
         home.cluster_id = seats.iter().find_map(|seat| seat.cluster_id()).unwrap_or(home.cluster_id);
         let client = PageClient::start(&home.world, seats.iter().map(|seat| client_address(seat.id)).collect());
         let inner = Inner {
@@ -160,7 +160,7 @@ impl Cluster {
         };
         let cluster = Self(Rc::new(inner));
         // After each, since the last one would wait for a quorum for ever.
-        let check = |_| check_enough(&seats, &cluster.0.home.emptied);
+        let check = |_| check_enough(&seats, &emptied);
         let serving = seats.iter().map(async |seat| cluster.serve(seat).await.or_else(check));
         together::try_all(serving).await.inspect_err(|_| cluster.kill())?;
         together::all(seats.iter().map(|seat| seat.ask(Question::Settled))).await;

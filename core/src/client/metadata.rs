@@ -176,9 +176,10 @@ impl Metadata {
         self.topics.remove(topic);
     }
 
-    /// Nobody answers there: others may lead what was led there.
+    /// Nobody answers there: others may lead what was led there, and be named as the controller.
     pub fn forget_leaders_at(&mut self, address: &Address) {
-        let Self { brokers, topics, .. } = self;
+        let Self { brokers, topics, controller, .. } = self;
+        controller.take_if(|broker| brokers.get(broker) == Some(address));
         let is_there = |leader: &Result<(BrokerId, LeaderEpoch), ErrorCode>| {
             leader.is_ok_and(|(broker, _)| brokers.get(&broker) == Some(address))
         };

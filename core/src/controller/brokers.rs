@@ -71,7 +71,6 @@ impl<A> Controller<A> {
                 record.in_controlled_shutdown = broker.is_some_and(|broker| broker.in_controlled_shutdown);
             }
             None => {
-                self.fence_emptied(&mut draft, request.broker);
                 let was_clean = existing.is_some_and(|(_, epoch)| epoch == request.previous_epoch);
                 draft.clean_up_after(request.broker, (!was_clean).then_some(&request.directories));
             }
@@ -81,16 +80,6 @@ impl<A> Controller<A> {
         let decision = draft.decision(Ok(epoch));
         self.heartbeats.register(request.broker, epoch, moment.next_offset + decision.records.len() as Offset - 1);
         decision
-    }
-
-    /// Where all start again, each leaves the in-sync sets as it registers, and the last one is left with the right to lead. That
-    /// must not be one that has nothing.
-    fn fence_emptied(&self, draft: &mut Draft<'_>, before: BrokerId) {
-        for &id in self.rules.options.emptied.iter().filter(|id| **id != before && !self.heartbeats.has_heard(**id)) {
-            if draft.image.is_active(id) {
-                draft.fence(id);
-            }
-        }
     }
 
     /// UnregisterBroker.
@@ -117,6 +106,15 @@ impl<A> Controller<A> {
         let decision = draft.decision(Ok(()));
         self.heartbeats.forget(id);
         decision
+    }
+
+    /// Fences the next broker whose registered run is known to be over, whatever is left of its session.
+    pub fn fence_ended(&self, has_ended: impl Fn(BrokerId, BrokerEpoch) -> bool) -> Option<Decision<()>> {
+        let ended =
+            self.end().brokers().values().find(|broker| !broker.is_fenced && has_ended(broker.id, broker.epoch))?;
+        let mut draft = self.draft();
+        draft.fence(ended.id);
+        Some(draft.decision(()))
     }
 
     /// Fences the next broker whose session is over.

@@ -99,11 +99,6 @@ impl Heartbeats {
         session.and_then(|session| session.last_contact).is_some_and(|last| now <= last + self.timeout)
     }
 
-    /// Whether this controller has had a heartbeat of a broker that follows the log.
-    pub fn has_heard(&self, broker: BrokerId) -> bool {
-        self.sessions.get(&broker).is_some_and(|session| session.metadata_offset >= 0)
-    }
-
     /// The first broker whose session is over though it is not fenced. One at a time: what fencing it changes is to be
     /// seen before the next.
     pub fn stale(&self, image: &Image, now: Instant) -> Option<BrokerId> {

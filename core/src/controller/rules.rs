@@ -23,8 +23,6 @@ pub struct ControllerOptions {
     /// No two processes ever have one id, which the host sees to: whoever registers takes the place of the one before at
     /// once. Kafka waits until that one's session is over.
     pub ids_are_locked: bool,
-    /// Brokers that had lost their log dirs when this node began, as its host has seen (decision 37).
-    pub emptied: Vec<BrokerId>,
     /// `metadata.max.idle.interval.ms`: a record that says nothing is written so often, for followers to see a leader at work.
     pub no_op_interval: Duration,
     /// `unclean.leader.election.interval.ms`, which Kafka tells no client of.
@@ -40,7 +38,6 @@ impl ControllerOptions {
             config: BrokerConfig::default(),
             limits: CatalogLimits::default(),
             ids_are_locked: false,
-            emptied: Vec::new(),
             no_op_interval: Duration::from_millis(500),
             unclean_interval: Duration::from_secs(300),
         }

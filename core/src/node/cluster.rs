@@ -40,7 +40,7 @@ use crate::{
     error::Fatal,
     ids::*,
     log::{CommitOutcome, layout::METADATA_TOPIC},
-    quorum::{FoundLog, MetadataLog, QuorumOptions, ReplicaKey, Voters},
+    quorum::{FoundLog, LogPosition, MetadataLog, QuorumOptions, ReplicaKey, Voters},
     sorted::SortedMap,
     time::{Instant, sooner},
     trace::Event,
@@ -62,7 +62,7 @@ pub struct ClusterOptions {
     pub registration: RegistrationOptions,
     /// No two processes ever have one id (`ControllerOptions::ids_are_locked`).
     pub ids_are_locked: bool,
-    /// Members that the host has found without a metadata log, where others have one (decision 37).
+    /// Members that the host has just found without a metadata log, where others have one (decision 37).
     pub emptied: Vec<BrokerId>,
     /// `metadata.max.idle.interval.ms`.
     pub idle_interval: Duration,
@@ -104,6 +104,8 @@ pub struct Cluster {
     links: Links,
     /// Of this log dir.
     directory: DirectoryId,
+    /// The end of the metadata log when this node began.
+    found_end: LogPosition,
     introduced: Introduced,
     /// This node is to begin as controller, once all before its epoch is committed and known.
     is_elected: bool,
@@ -132,7 +134,6 @@ impl Cluster {
         let controller = ControllerOptions {
             config: catalog.started_config().clone(),
             ids_are_locked: options.ids_are_locked,
-            emptied: options.emptied.clone(),
             no_op_interval: options.idle_interval,
             ..ControllerOptions::new(member.cluster_id.clone(), key.id)
         };
@@ -148,6 +149,7 @@ impl Cluster {
         let voters = Voters::new(options.voters.keys().copied().map(key_of));
         found.note_emptied(key.id, &voters, &options.emptied);
         Self {
+            found_end: LogPosition { epoch: found.log.latest_epoch(), offset: found.log.log_end_offset() },
             log: MetadataLog::open(turn, broker.dir_mut(), found, (key, voters), options.quorum),
             controller: Controller::new(controller, Image::default(), 0),
             registration,

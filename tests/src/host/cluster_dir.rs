@@ -18,8 +18,8 @@ use rustix::fd::OwnedFd;
 
 use super::found_voters::{FoundVoters, log_dir_name};
 use crate::{
+    java::path_property,
     storage::files::{CannotOpen, lock},
-    tools::path_property,
 };
 
 /// Who votes, as the command line says it. Other voters would begin a metadata log of their own, in which there are no
@@ -66,7 +66,7 @@ impl ClusterDir {
     /// Who votes by now, where `first` did at the first start.
     ///
     /// # Errors
-    /// Where most of them have lost their log dirs: the empty ones could elect one of their own, and begin anew.
+    /// Where too many have lost their log dirs: the empty ones could elect one that lacks what was committed.
     pub fn voters(&self, first: &[BrokerId]) -> Result<FoundVoters, CannotOpen> {
         FoundVoters::read(&self.path, first).map_err(|why| CannotOpen { dir: self.path.clone(), why })
     }

@@ -28,7 +28,7 @@ pub(super) struct FoundVoters {
 
 impl FoundVoters {
     /// # Errors
-    /// In words, where most voters have lost their log dirs and somebody has not.
+    /// In words, where somebody has a log dir, and the voters that have are no majority.
     pub fn read(data: &Path, first: &[BrokerId]) -> Result<Self, String> {
         let log_dirs: Vec<FoundDir> = entries(data).filter_map(|dir| FoundDir::read(&dir)).collect();
         // None before a leader is elected, which a first start that was killed may not have come to.
@@ -41,10 +41,12 @@ impl FoundVoters {
         let has_topics = log_dirs.iter().any(|dir| dir.has_topics);
         let is_lost = |id: &BrokerId| !voting().any(|dir| dir.key.id == *id && (dir.log.is_some() || !has_topics));
         let lost = Vec::from_iter(current.ids().filter(is_lost));
-        if (has_begun || has_topics) && lost.len() >= current.majority() {
+        // Of two, each has all that was committed.
+        let (all, left) = (current.ids().count(), current.ids().count() - lost.len());
+        if (has_begun || has_topics) && left < current.majority() && (all, left) != (2, 1) {
             let lost = Vec::from_iter(lost.iter().map(BrokerId::to_string)).join(", ");
             return Err(format!(
-                "most voters' log dirs are lost or damaged ({lost}), and the others' logs would be removed"
+                "too many voters' log dirs are lost or damaged ({lost}), and the others' logs would be removed"
             ));
         }
         let intact = are_named.then(|| voting().map(|dir| dir.key.id).collect());

@@ -48,8 +48,6 @@ pub struct Home {
     pub brokers: u16,
     /// A broker on its own has it in its catalog.
     pub cluster_id: String,
-    /// Whose databases were lost when it was opened.
-    pub emptied: Vec<i32>,
     pub listener: Rc<dyn Listener>,
 }
 
@@ -99,21 +97,22 @@ impl Home {
         self.shelf.databases(self.brokers).swap_remove(id.0 as usize - 1)
     }
 
-    /// Starts a broker and waits until its recovery is over. Gives what it found in storage, too.
+    /// Starts a broker and waits until its recovery is over. Gives what it found in storage, too. `emptied`: as of now.
     pub async fn start(
         &self,
         id: BrokerId,
         storage: PageStorage,
+        emptied: &[i32],
         on_recovery: OnRecovery,
     ) -> Result<(Process, Option<Committed>), Refusal> {
         let process = if self.options.workers == Workers::Each && self.brokers > 1 && !storage.is_memory() {
             // From here on it is the Worker's alone.
             storage.close();
-            let place = to_js(&self.place(id));
+            let place = to_js(&self.place(id, emptied));
             let launch = |port: MessagePort| self.listener.launch(&place, port, on_recovery);
             Process::launch(&self.world.router, host(id), launch).await?
         } else {
-            let options = node_options(&self.options, &self.place(id))?;
+            let options = node_options(&self.options, &self.place(id, emptied))?;
             Process::Here(Broker::start(&self.world, options, storage, on_recovery).await?)
         };
         let found = told(process.ask(Question::Committed)).await?;
@@ -128,13 +127,13 @@ impl Home {
         IdbStorage::open_existing(&self.database(seat.id), durability(&self.options)).await.map(PageStorage::Idb)
     }
 
-    fn place(&self, id: BrokerId) -> Place {
+    fn place(&self, id: BrokerId, emptied: &[i32]) -> Place {
         Place {
             database: self.database(id),
             broker: id.0,
             brokers: self.brokers,
             cluster_id: self.cluster_id.clone(),
-            emptied: self.emptied.clone(),
+            emptied: emptied.to_vec(),
         }
     }
 }

@@ -111,7 +111,7 @@ impl Cluster {
             opened => opened.map_err(Refusal::of_opening)?,
         };
         let on_recovery = Progress::new(1, &home.listener).of(0);
-        let (process, found) = home.start(seat.id, storage, on_recovery).await?;
+        let (process, found) = home.start(seat.id, storage, &[], on_recovery).await?;
         let missing = committed.zip(found.as_ref()).and_then(|(committed, found)| committed.missing_in(found));
         if let Some(missing) = missing {
             return Err(self.lose(seat, missing).await);

@@ -253,6 +253,7 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
       }
       await writer.abortTransaction();
       await consumer.disconnect();
+      told.push(await refusal(consumer.groupMetadata()));
       await writer.beginTransaction();
       told.push(await refusal(writer.sendOffsetsToTransaction([{ ...place, offset: 2n }], group)));
       told.push(await refusal(writer.commitTransaction()), await refusal(kafka.consumer().groupMetadata()));
@@ -260,7 +261,7 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
       const [{ offset }] = await admin.fetchOffsets({ groupId: 'g', partitions: [place] });
       await cluster.stop();
       return [Number(offset), group.groupInstanceId === null, ...told];`);
-      expect(found).toEqual([1, true, 'UNKNOWN_MEMBER_ID', 'UNKNOWN_MEMBER_ID', 'INVALID_GROUP_ID']);
+      expect(found).toEqual([1, true, ...Array(3).fill('UNKNOWN_MEMBER_ID'), 'INVALID_GROUP_ID']);
     },
   );
 

@@ -146,6 +146,20 @@ describe.each(BROWSERS)('in %s', (browserName, startBrowser) => {
     expect(isAnother).toBe(true);
   });
 
+  test('a topic is made whichever broker is down', async () => {
+    const found = await tab.look<string[]>(`${PRELUDE}
+      const [cluster, told] = [await Cluster.start({ storage: 'memory' }), []];
+      for (const broker of [1, 2, 3]) {
+        await cluster.createTopic({ name: 'before-' + broker, partitions: 1 });
+        await cluster.stopBroker(broker);
+        told.push(await refusal(cluster.createTopic({ name: 'without-' + broker, partitions: 1, replicationFactor: 2 })));
+        await cluster.startBroker(broker);
+      }
+      cluster.kill();
+      return told;`);
+    expect(found).toEqual(['nothing', 'nothing', 'nothing']);
+  });
+
   test('one damaged database keeps nobody else from serving', async () => {
     const found = await tab.look<object>(`${PRELUDE}
       const options = { name: 'damaged', workers: 'each' };

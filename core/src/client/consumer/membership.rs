@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use super::{Consumer, errand::Errand, rebalance::Rebalance, target::Target};
+use super::{Consumer, Subscription, errand::Errand, rebalance::Rebalance, target::Target};
 use crate::{
     client::{
         ClientError, Question,
@@ -72,12 +72,12 @@ impl Consumer {
     /// In whose name a producer sends its offsets to a transaction, so that they are refused once the partitions are others' (KIP-447).
     ///
     /// # Errors
-    /// INVALID_GROUP_ID without a group. UNKNOWN_MEMBER_ID where it has subscribed and is no member, or has lost partitions and
-    /// not told so yet: offsets of nobody, or of the member that it has become since, would be taken.
+    /// INVALID_GROUP_ID without a group. UNKNOWN_MEMBER_ID where it is neither a member nor assigned by hand, or has lost
+    /// partitions and not told so yet: offsets of nobody, or of the member that it has become since, would be taken.
     pub fn group_metadata(&self) -> Result<GroupMember, ClientError> {
         match self.as_member() {
             member if member.group.is_empty() => Err(ErrorCode::InvalidGroupId.into()),
-            _ if !self.subscription.is_shared() => Ok(self.as_nobody()),
+            _ if self.subscription == Subscription::Assigned => Ok(self.as_nobody()),
             member if member.epoch > 0 && self.lost.is_empty() => Ok(member),
             _ => Err(ErrorCode::UnknownMemberId.into()),
         }

@@ -221,23 +221,3 @@ fn a_fenced_brokers_next_run_waits_for_no_session() {
     assert!(cluster.register(&next_run(1)).is_ok());
     assert_eq!(error(&cluster.register(&next_run(2))), ErrorCode::DuplicateBrokerRegistration);
 }
-
-#[test]
-fn who_has_lost_its_log_dir_is_not_left_as_the_last_in_sync() {
-    // Once it is heard, it is the run on the new disk.
-    for (is_heard, expected) in [(false, (None, vec![], vec![1])), (true, (Some(2), vec![2], vec![]))] {
-        let mut cluster = Cluster::with(|options| (options.ids_are_locked, options.emptied) = (true, ids(&[2])));
-        cluster.join(1);
-        cluster.join(2);
-        let topic = cluster.assigned("t", &[&[1, 2]]);
-        cluster.controller.step_down();
-        let first = cluster.controller.activate(cluster.moment());
-        cluster.carry_out(first);
-        if is_heard {
-            cluster.heartbeat(&cluster.alive(2));
-        }
-        let (incarnation, previous_epoch) = (IncarnationId([5; 16]), cluster.alive(1).epoch);
-        cluster.register(&BrokerRegistrationRequest { incarnation, previous_epoch, ..broker(1) }).unwrap();
-        assert_eq!(cluster.state(topic, 0), expected);
-    }
-}

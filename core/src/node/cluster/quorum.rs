@@ -101,7 +101,19 @@ impl Cluster {
         turn.note(Event::ControllerActivated { epoch, offset });
         broker.on_controller(Some(self.log.me().id), true);
         self.carry(turn, broker, decision.map(|()| Due::Nobody));
+        // Before anybody registers: the last to leave an in-sync set has the right to lead, and must have the records.
+        while self.controller.is_active()
+            && let Some(decision) = self.controller.fence_ended(|id, epoch| self.was_on_lost_disk(id, epoch))
+        {
+            self.carry(turn, broker, decision.map(|()| Due::Nobody));
+        }
         true
+    }
+
+    /// Whether that run had registered when this node began. A broker's epoch is an offset, which may have been cut off and given anew.
+    fn was_on_lost_disk(&self, id: BrokerId, epoch: BrokerEpoch) -> bool {
+        let is_as_found = self.log.log().epoch_at(epoch).is_none_or(|written_in| written_in <= self.found_end.epoch);
+        self.options.emptied.contains(&id) && epoch < self.found_end.offset && is_as_found
     }
 
     fn replay(&mut self, batch: &CommittedBatch) {
