@@ -405,8 +405,9 @@ impl Broker {
             for connection in self.network.take_closed() {
                 self.forget(connection);
             }
-            for topic in self.topics.take_deleted() {
-                let released = self.groups.on_topic_deleted(turn, &mut self.topics, &topic);
+            let deleted = self.topics.take_deleted();
+            if !deleted.is_empty() {
+                let released = self.groups.on_topics_deleted(turn, &mut self.topics, &deleted);
                 self.answer_all(turn, released);
             }
             let touched = self.topics.take_touched();

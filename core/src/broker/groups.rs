@@ -92,8 +92,14 @@ impl Groups {
         })
     }
 
-    pub(super) fn on_topic_deleted(&mut self, turn: &mut Turn<'_>, topics: &mut Topics, topic: &str) -> Released {
-        self.coordinators_mut().for_each(|(_, coordinator)| coordinator.on_topic_deleted(topic));
+    pub(super) fn on_topics_deleted(
+        &mut self,
+        turn: &mut Turn<'_>,
+        topics: &mut Topics,
+        deleted: &[String],
+    ) -> Released {
+        let deleted = deleted.iter().map(String::as_str).collect();
+        self.coordinators_mut().for_each(|(_, coordinator)| coordinator.on_topics_deleted(&deleted));
         self.carry_out(turn, topics)
     }
 }

@@ -78,7 +78,8 @@ impl Refused {
     }
 }
 
-/// How much a catalog holds at most. Beyond it a creation is refused with `POLICY_VIOLATION`.
+/// How much a catalog holds at most. Beyond it a creation is refused with `POLICY_VIOLATION`, as by a policy in Kafka, which has no
+/// such bound.
 #[derive(Clone, Copy, Debug)]
 pub struct CatalogLimits {
     pub topics_max: usize,
@@ -89,6 +90,20 @@ pub struct CatalogLimits {
 impl Default for CatalogLimits {
     fn default() -> Self {
         Self { topics_max: 4_000, partitions_max: 10_000 }
+    }
+}
+
+impl CatalogLimits {
+    /// Whether so many topics and partitions fit, with the one that is made. There is room beyond the limits for the two internal
+    /// ones as Kafka has them, or a cluster that is full could never have its first group.
+    pub(super) fn check(&self, (topics, partitions): (usize, i64), is_internal: bool) -> Result<(), Refused> {
+        let Self { topics_max, partitions_max } = *self;
+        let spare = if is_internal { (2, 100) } else { (0, 0) };
+        if topics <= topics_max + spare.0 && partitions <= partitions_max + spare.1 {
+            return Ok(());
+        }
+        let why = format!("This cluster holds at most {topics_max} topics and {partitions_max} partitions.");
+        Err(Refused::new(ErrorCode::PolicyViolation, why))
     }
 }
 

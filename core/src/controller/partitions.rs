@@ -65,7 +65,7 @@ impl Draft<'_> {
         for replicas in assigned.into_iter().flatten() {
             check_assignment(&self.image, replicas, Some(factor))?;
         }
-        self.check_room(0, added)?;
+        self.check_room(0, added, false)?;
         self.check_batch(added as usize)?;
         let placed = match assigned {
             Some(assigned) => assigned.clone(),

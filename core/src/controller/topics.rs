@@ -12,7 +12,7 @@ use super::{
     placement::place,
 };
 use crate::{
-    config::TopicConfig,
+    config::{TopicConfig, topic::is_internal},
     error::ErrorCode,
     ids::*,
     record::internal::metadata::{ConfigRecord, MetadataRecord, RemoveTopicRecord, TopicRecord},
@@ -67,7 +67,7 @@ impl Draft<'_> {
         self.image.topics().check_name_is_free(&new.name)?;
         let config = checked_topic_config(TopicConfig::of_broker(self.broker_config()), &new.overrides)?;
         let partitions = self.planned(rng, new)?;
-        self.check_room(1, partitions.len() as i32)?;
+        self.check_room(1, partitions.len() as i32, is_internal(&new.name))?;
         self.check_batch(1 + new.overrides.len() + partitions.len())?;
         let id = unused_id(rng, self.image.topics());
         let created = CreatedTopic {
@@ -121,7 +121,7 @@ impl Draft<'_> {
             -1 => i16::try_from(defaults.replication_factor_default).unwrap_or(i16::MAX),
             factor => factor,
         };
-        self.check_room(1, count)?;
+        self.check_room(1, count, is_internal(&new.name))?;
         let of_factor = |why: String| format!("Unable to replicate the partition {factor} time(s): {why}");
         let placed = place(&self.image, rng, count, factor)
             .map_err(|refused| Refused { message: refused.message.map(of_factor), ..refused })?;
@@ -158,16 +158,11 @@ impl Draft<'_> {
         planned.collect()
     }
 
-    /// A cluster in a tab is not endless: Kafka has no such bound, and answers `POLICY_VIOLATION` for a policy's.
-    pub fn check_room(&self, topics: usize, partitions: i32) -> Result<(), Refused> {
-        let limits = &self.rules.options.limits;
+    /// For so many more.
+    pub fn check_room(&self, topics: usize, partitions: i32, is_internal: bool) -> Result<(), Refused> {
         let there = self.image.topics();
-        let fits = there.len() + topics <= limits.topics_max
-            && there.partition_count() + i64::from(partitions) <= limits.partitions_max;
-        let why = || {
-            format!("This cluster holds at most {} topics and {} partitions.", limits.topics_max, limits.partitions_max)
-        };
-        if fits { Ok(()) } else { Err(Refused::new(ErrorCode::PolicyViolation, why())) }
+        let all = (there.len() + topics, there.partition_count() + i64::from(partitions));
+        self.rules.options.limits.check(all, is_internal)
     }
 }
 

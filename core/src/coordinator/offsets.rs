@@ -140,12 +140,12 @@ impl Coordinator {
         Ok(results)
     }
 
-    /// The topic is gone, and what was read of it with it.
-    pub fn on_topic_deleted(&mut self, topic: &str) {
+    /// They are gone, and what was read of them with them. P2: groups are not looked through for each.
+    pub fn on_topics_deleted(&mut self, topics: &SortedSet<&str>) {
         let recorded = self.recorded();
         let groups: SortedSet<&GroupId> = recorded.offsets().keys().chain(recorded.pending_groups()).collect();
         let records: Vec<_> =
-            groups.iter().flat_map(|id| self.forgotten_offsets(id, |(of, _)| **of == *topic)).collect();
+            groups.iter().flat_map(|id| self.forgotten_offsets(id, |(of, _)| topics.contains(&**of))).collect();
         if !records.is_empty() {
             self.decisions.push(Decision::new(records, Due::Nobody));
         }

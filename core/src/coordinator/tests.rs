@@ -221,7 +221,7 @@ fn offsets_of_an_open_transaction_go_with_their_topic() {
     let mut stage = Stage::new();
     stage.commit_in(Some((7, 0)), ("", -1), 9).unwrap();
     stage.settle(0);
-    stage.coordinator.on_topic_deleted("t");
+    stage.coordinator.on_topics_deleted(&["s", "t"].into_iter().collect());
     stage.settle(0);
     stage.end_transaction(7, true);
     assert_eq!(stage.offset(), None);

@@ -10,6 +10,7 @@
 
 mod checkpoints;
 mod cuts;
+mod garbage;
 mod gathered;
 mod loads;
 mod memory;
@@ -26,7 +27,7 @@ use bytes::Bytes;
 pub(in crate::log) use self::cuts::Cut;
 pub use self::options::DirOptions;
 use self::{gathered::Gathered, memory::HotBudget, noted::NotedOffsets, room::Room};
-use super::layout::{self, LogFile};
+use super::layout;
 use crate::{
     effect::*,
     ids::*,
@@ -97,6 +98,8 @@ pub struct LogDir {
     queued_bytes: u64,
     /// Files to be removed whose removal is not queued.
     garbage: SortedSet<FileName>,
+    /// Files of logs that are gone, by their directories, which are not garbage yet.
+    removed: SortedMap<Arc<str>, Vec<FileName>>,
     /// What is cut off from logs, and not queued yet.
     cuts: SortedMap<FileName, Cut>,
     /// The latest catalog that did not get to storage, and who waits for it.
@@ -144,6 +147,7 @@ impl LogDir {
             queue: VecDeque::new(),
             queued_bytes: 0,
             garbage: SortedSet::new(),
+            removed: SortedMap::new(),
             cuts: SortedMap::new(),
             lost_catalog: None,
             is_closing: false,
@@ -224,24 +228,13 @@ impl LogDir {
         }
     }
 
-    /// Removes `files` once what is queued in this turn is durable. A name may be used again at once.
-    pub fn retire(&mut self, files: impl IntoIterator<Item = FileName>) {
-        self.garbage.extend(files);
-    }
-
-    /// What is retired goes before anything that is queued from here on. Else it may wait for much of that.
-    pub(super) fn queue_retired(&mut self) {
-        if !self.garbage.is_empty() {
-            self.queue_own_work();
-        }
-    }
-
     /// Issues the gathered commit unless one is in flight. Called once at the end of every turn.
     pub fn issue(&mut self, turn: &mut Turn<'_>) {
         if self.in_flight.is_some() || matches!(self.state, DirState::Offline(_)) {
             return;
         }
         if !self.is_closing && self.is_work_of_its_own_due(turn) {
+            self.retire_next_removed();
             self.queue_own_work();
         }
         self.queue.retain(|work| !work.is_empty());
@@ -346,6 +339,7 @@ impl LogDir {
 
     /// Makes the log's directory known. What it holds is durable up to `end`.
     pub(super) fn add_log(&mut self, id: TopicPartition, dir: Arc<str>, start: Offset, end: Offset) {
+        self.retire_removed(&dir);
         self.names.insert(id, dir);
         self.durable.insert(id, end);
         if start > 0 {
@@ -443,13 +437,6 @@ impl LogDir {
         }
     }
 
-    fn uses_name_of_garbage(&self, op: &WriteOp) -> bool {
-        match op {
-            WriteOp::Append { file, .. } | WriteOp::Put { file, .. } => self.garbage.contains(file),
-            _ => false,
-        }
-    }
-
     /// The documents go first: a removed log must be out of them before its directory's name is free. Before them goes
     /// the catalog that says that it is removed.
     fn queue_own_work(&mut self) {
@@ -471,22 +458,5 @@ impl LogDir {
         self.queue_cuts(cuts);
         self.garbage = garbage;
         self.queue_garbage();
-    }
-
-    /// Queues the removal of garbage behind everything queued so far. `partition.metadata` goes last: a directory in
-    /// which it is missing is of the topic that the catalog names, not of one deleted before.
-    fn queue_garbage(&mut self) {
-        if self.garbage.is_empty() {
-            return;
-        }
-        let is_metadata = |file: &FileName| matches!(layout::parse(file), Some((_, LogFile::PartitionMetadata)));
-        let (last, first): (Vec<_>, Vec<_>) = std::mem::take(&mut self.garbage).into_iter().partition(is_metadata);
-        for files in [first, last] {
-            self.barrier();
-            for file in files {
-                self.back().push(WriteOp::Remove { file });
-            }
-        }
-        self.barrier();
     }
 }

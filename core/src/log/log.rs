@@ -411,13 +411,13 @@ impl Log {
         }
     }
 
-    /// The partition is deleted: every file goes once what is queued in this turn is durable.
+    /// The partition is deleted: no file goes before what is queued in this turn is durable.
     pub(crate) fn remove(self, turn: &mut Turn<'_>, dir: &mut LogDir) {
         let segments = self.segments().flat_map(Segment::files);
         let snapshots = self.snapshots.iter().map(|offset| layout::path(&self.dir, LogFile::Snapshot(*offset)));
         let documents = [LogFile::LeaderEpochs, LogFile::PartitionMetadata].map(|file| layout::path(&self.dir, file));
         let compacted = if let Some(Swap::Naming { file, .. }) = &self.swap { Some(file.clone()) } else { None };
-        dir.retire(segments.chain(snapshots).chain(documents).chain(compacted).collect::<Vec<_>>());
+        dir.retire_log(self.dir.clone(), segments.chain(snapshots).chain(documents).chain(compacted).collect());
         dir.free_hot(self.hot.cost());
         dir.remove_log(self.id);
         turn.note(Event::LogRemoved { topic: self.id.topic, partition: self.id.partition });

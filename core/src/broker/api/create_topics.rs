@@ -87,7 +87,7 @@ impl Topics {
         let topic = self.catalog.plan_topic(&new_topic(asked)?)?;
         let with_it =
             Planned { topics: before.topics + 1, partitions: before.partitions.saturating_add(topic.partitions) };
-        self.catalog.check_room(with_it.topics, with_it.partitions)?;
+        self.catalog.check_room(with_it.topics, with_it.partitions, topic.is_internal)?;
         *before = with_it;
         Ok(topic)
     }

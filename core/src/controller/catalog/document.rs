@@ -101,9 +101,9 @@ impl Catalog {
         let partitions = word()?.parse().ok().filter(|&count: &i32| count > 0)?;
         let is_internal = word()?.parse().ok()?;
         let is_new = !self.topics.contains_key(&id) && self.names.get(&name).is_none();
-        // What no request could have made would be opened all the same, log by log.
+        // What no request could have made would be opened all the same, log by log. The internal ones may be read first.
         if !is_new
-            || self.check_room(1, partitions).is_err()
+            || self.check_room(1, partitions, true).is_err()
             || super::check_topic_name(&name).is_err()
             || words.next().is_some()
         {

@@ -37,7 +37,7 @@ impl Catalog {
             let numbered: Vec<_> = (topic.partitions..).zip(assignments.iter().cloned()).collect();
             check_assignments(&numbered, topic.partitions, self.broker)?;
         }
-        self.check_room(0, added)?;
+        self.check_room(0, added, false)?;
         Ok((topic.id, topic.partitions))
     }
 

@@ -142,6 +142,17 @@ fn a_group_keeps_its_configs_over_a_restart_within_the_bounds_that_hold_then() {
 }
 
 #[test]
+fn one_that_is_full_has_room_for_the_internal_topics_and_is_opened_with_them() {
+    let (mut full, rng) = (catalog(), &mut Rng::new(1));
+    full.create_topic(rng, &NewTopic { partitions: 10_000, ..named("all") }).unwrap();
+    assert_eq!(error(full.plan_topic(&named("more"))), ErrorCode::PolicyViolation);
+    for name in ["__consumer_offsets", "__transaction_state"] {
+        full.create_topic(rng, &NewTopic { partitions: 50, ..named(name) }).unwrap();
+    }
+    catalog().restore(Some(full.document())).unwrap();
+}
+
+#[test]
 fn groups_that_anybody_can_make_up_take_bounded_room() {
     let mut catalog = catalog();
     let set = [edit(ConfigOperation::Set, "consumer.heartbeat.interval.ms", Some("6000"))];

@@ -50,7 +50,7 @@ impl Catalog {
         self.names.check_free(&new.name, |id| Some(self.topics.get(&id)?.name.clone()))?;
         let config = Arc::new(checked_topic_config(self.topic_config_default(), &new.overrides)?);
         let partitions = self.planned_partitions(new)?;
-        self.check_room(1, partitions)?;
+        self.check_room(1, partitions, is_internal(&new.name))?;
         Ok(Topic {
             name: new.name.clone(),
             id: TopicId::ZERO,
@@ -104,15 +104,9 @@ impl Catalog {
         Ok(if new.partitions == -1 { self.config.partitions_default } else { new.partitions })
     }
 
-    /// A cluster in a tab is not endless: Kafka has no such bound, and answers `POLICY_VIOLATION` for a policy's.
-    pub fn check_room(&self, topics: usize, partitions: i32) -> Result<(), Refused> {
-        let limits = &self.limits;
-        let fits = self.topics.len() + topics <= limits.topics_max
-            && self.partitions() + i64::from(partitions) <= limits.partitions_max;
-        let why = || {
-            format!("This cluster holds at most {} topics and {} partitions.", limits.topics_max, limits.partitions_max)
-        };
-        if fits { Ok(()) } else { Err(Refused::new(ErrorCode::PolicyViolation, why())) }
+    /// For so many more.
+    pub fn check_room(&self, topics: usize, partitions: i32, is_internal: bool) -> Result<(), Refused> {
+        self.limits.check((self.topics.len() + topics, self.partitions() + i64::from(partitions)), is_internal)
     }
 
     /// Random, never one that is used or that Kafka keeps for itself (its text never begins with a dash, as in `Uuid`).

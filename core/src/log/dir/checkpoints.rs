@@ -69,6 +69,7 @@ impl LogDir {
         ends: &SortedMap<TopicPartition, Offset>,
         high_watermarks: &SortedMap<TopicPartition, Offset>,
     ) {
+        self.retire_all_removed();
         self.queue_own_work();
         self.barrier();
         let mut points = self.durable.clone();

@@ -319,3 +319,21 @@ fn a_full_disk_goes_on_taking_metadata() {
     dir.on_tick(&mut world.turn());
     assert!(dir.takes_metadata(), "it is worth another try now and then");
 }
+
+#[test]
+fn an_append_waits_for_few_of_the_logs_that_go_and_for_the_one_whose_name_it_takes() {
+    let (mut dir, mut world) = new_dir(Disk::default());
+    for number in 100..300 {
+        dir.retire_log(format!("a-{number}").into(), vec![format!("a-{number}/x").into()]);
+    }
+    dir.issue(&mut world.turn());
+    dir.add_log(TopicPartition { topic: TopicId([1; 16]), partition: 299 }, "a-299".into(), 0, 0);
+    dir.enqueue([append("a-299/x", 0, b"new")], None, false);
+    let mut ops = Vec::new();
+    while world.next_call().is_some() {
+        ops.extend(commit_of(&mut world).0);
+        step(&mut dir, &mut world);
+    }
+    assert_eq!(ops[32..34], [WriteOp::Remove { file: "a-299/x".into() }, append("a-299/x", 0, b"new")]);
+    assert_eq!(ops.len(), 201);
+}

@@ -5,6 +5,10 @@ use std::path::PathBuf;
 use clap::{Parser, Subcommand, ValueEnum};
 use ottla_tests::host::{BrokerArguments, ClusterOptions, config};
 
+/// Unless others are given. Only a segment that is full is compacted, and with Kafka's 100 MiB each of these topics may take 5 GB
+/// a broker. The largest batch fits.
+const IN_MEMORY: [&str; 2] = ["offsets.topic.segment.bytes=2097152", "transaction.state.log.segment.bytes=2097152"];
+
 /// As many as a test or a tab needs.
 const BROKERS_MAX: u16 = 100;
 
@@ -92,7 +96,8 @@ impl ClusterArguments {
             (true, Some(_)) => Some(std::env::current_exe().map_err(|why| why.to_string())?),
             (false, _) => None,
         };
-        let configs = self.configs.iter().map(|text| config(text)).collect::<Result<_, String>>()?;
+        let own = IN_MEMORY.into_iter().filter(|_| dir.is_none());
+        let configs = own.chain(self.configs.iter().map(String::as_str)).map(config).collect::<Result<_, String>>()?;
         Ok(ClusterOptions { brokers, controllers, voters, port: self.port, dir, program, configs, racks: self.racks })
     }
 }
