@@ -84,10 +84,10 @@ impl PageClient {
         Self::run(world, Client::new(options))
     }
 
-    /// Any other client waits for a paused broker until its request times out. This one is how the page shows what the
-    /// other brokers do meanwhile.
-    pub fn set_paused(&self, host: String, is_paused: bool) {
-        self.transport.set_avoided(host, is_paused);
+    /// Any other client waits for a broker that is paused or cut off until its request times out. This one is how the page shows
+    /// what the other brokers do meanwhile.
+    pub fn set_avoided(&self, host: String, is_avoided: bool) {
+        self.transport.set_avoided(host, is_avoided);
     }
 }
 

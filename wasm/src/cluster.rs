@@ -235,22 +235,22 @@ impl Cluster {
     pub(crate) fn for_clients(&self) -> Result<(&World, Vec<Address>), Refusal> {
         let seats = self.0.seats()?;
         // A client waits for the first that takes its connection, as one that is paused does.
-        let awake = seats.iter().position(|seat| seat.is_awake());
+        let first = seats.iter().position(|seat| seat.is_worth_asking());
         let mut bootstrap: Vec<Address> = seats.iter().map(|seat| client_address(seat.id)).collect();
-        bootstrap.swap(0, awake.unwrap_or(0));
+        bootstrap.swap(0, first.unwrap_or(0));
         Ok((&self.0.home.world, bootstrap))
     }
 
-    /// Raw bytes to that broker, as any client sends them; where none is named, each time to the next one that runs, and to a
-    /// paused one only where there is no other.
+    /// Raw bytes to that broker, as any client sends them; where none is named, each time to the next one that runs, and to one
+    /// that is paused or cut off only where there is no other.
     pub async fn connect(&self, broker: Option<i32>) -> Result<Wire, Refusal> {
         let mut seats = self.0.seats()?;
         if let Some(id) = broker {
             let wire = self.0.home.world.router.dial(&client_address(BrokerId(id))).await;
             return wire.ok_or_else(|| Refusal::new("closed", format!("nobody listens at broker {id}")));
         }
-        if seats.iter().any(|seat| seat.is_awake()) {
-            seats.retain(|seat| seat.is_awake());
+        if seats.iter().any(|seat| seat.is_worth_asking()) {
+            seats.retain(|seat| seat.is_worth_asking());
         }
         let first = self.0.next_seat.replace(self.0.next_seat.get().wrapping_add(1));
         for index in 0..seats.len() {

@@ -91,12 +91,11 @@ impl Links {
         };
         let best = routes().filter_map(|route| rank(&route).map(|rank| (rank, route))).min_by_key(|(rank, _)| *rank);
         if let Some(((helpless, _), route)) = best {
-            let is_new = |other: &Route| !self.links.contains_key(other) && !self.helpless.contains_key(&other.0);
-            let is_rested = |other: &Route| self.rests.get(&other.0).is_none_or(|rest| rest.until <= now);
-            let other = routes().find(|other| is_new(other) && is_rested(other)).filter(|_| helpless.is_some());
-            // It is there when this one is asked in vain once more.
-            if let Some(other) = other {
-                self.dial(turn, other);
+            if let Some(until) = helpless
+                && self.is_another_coming(turn, routes())
+            {
+                turn.wake_at(until);
+                return None;
             }
             return self.with_room(turn, &route);
         }
@@ -114,6 +113,18 @@ impl Links {
             None => self.trouble = Some(ClientError::Unreachable("no address is known".to_owned())),
         }
         None
+    }
+
+    /// Whether a connection is being made to a broker that is not helpless, where none is ready. One is dialled if it can be.
+    fn is_another_coming(&mut self, turn: &mut Turn<'_>, routes: impl Iterator<Item = Route>) -> bool {
+        let others: Vec<Route> = routes.filter(|other| !self.helpless.contains_key(&other.0)).collect();
+        if others.iter().any(|other| self.links.contains_key(other)) {
+            return true;
+        }
+        let is_rested = |other: &Route| self.rests.get(&other.0).is_none_or(|rest| rest.until <= turn.now.monotonic);
+        let Some(other) = others.into_iter().find(is_rested) else { return false };
+        self.dial(turn, other);
+        true
     }
 
     fn with_room(&mut self, turn: &Turn<'_>, route: &Route) -> Option<&mut Connection> {
@@ -171,7 +182,7 @@ impl Links {
         }
     }
 
-    /// The broker answered that it cannot do now what any broker can.
+    /// The broker has not answered in time, or that it cannot do now what any broker can.
     pub fn on_helpless(&mut self, turn: &Turn<'_>, connection: ConnectionId) {
         if let Some((address, _)) = self.routes.get(&connection) {
             self.helpless.insert(address.clone(), turn.now.monotonic + HELPLESS);
@@ -219,6 +230,8 @@ impl Links {
             match self.links.get(&route) {
                 Some(Link::Open(connection)) => {
                     let id = connection.id();
+                    // One that is cut off would name itself as the leader again, over another lane.
+                    self.on_helpless(turn, id);
                     lost.extend(self.close(turn, id, ClientError::Disconnected));
                 }
                 _ => {

@@ -113,7 +113,7 @@ impl Cluster {
         let mut target = None;
         for _ in 0..LOOKS_MAX {
             let seats = self.0.seats().unwrap_or_default();
-            let running = seats.iter().filter(|seat| seat.is_awake());
+            let running = seats.iter().filter(|seat| seat.is_worth_asking());
             let ends = together::all(running.map(|seat| async { seat.figures().await.metadata_end })).await;
             let target = *target.get_or_insert(ends.iter().copied().max().unwrap_or_default());
             if ends.iter().all(|end| *end >= target) {

@@ -58,6 +58,14 @@ impl Cluster {
         links.extend(fault.map(|fault| (from, to, fault)));
         let faults = links.iter().map(|&(from, to, fault)| LinkFault { from: host(from), to: host(to), fault });
         self.0.home.world.router.set_faults(faults.collect());
+        let seats = self.0.seats()?;
+        let is_cut =
+            |one, other| [(one, other, Fault::Cut), (other, one, Fault::Cut)].iter().any(|cut| links.contains(cut));
+        let is_alone = |seat: &Seat| seats.iter().all(|other| other.id == seat.id || is_cut(seat.id, other.id));
+        for seat in &seats {
+            seat.is_cut_off.set(is_alone(seat) && !seats.iter().all(|each| is_alone(each)));
+            self.tell_client(seat)?;
+        }
         Ok(())
     }
 
@@ -84,8 +92,12 @@ impl Cluster {
     }
 
     pub(super) fn set_troubles(&self, seat: &Seat, troubles: Troubles) -> Result<(), Refusal> {
-        self.0.client()?.set_paused(host(seat.id), troubles.is_paused);
         seat.troubles.set(troubles);
+        self.tell_client(seat)
+    }
+
+    fn tell_client(&self, seat: &Seat) -> Result<(), Refusal> {
+        self.0.client()?.set_avoided(host(seat.id), seat.is_avoided());
         Ok(())
     }
 

@@ -28,6 +28,8 @@ pub struct Seat {
     pub may_be_shorter: Cell<bool>,
     /// What the page puts it through.
     pub troubles: Cell<Troubles>,
+    /// From all others, which reach each other.
+    pub is_cut_off: Cell<bool>,
     /// Held while a broker is being started here.
     pub starting: Mutex<()>,
     /// When the last one was, on the page's clock.
@@ -53,6 +55,7 @@ impl Seat {
             is_dismissed: Cell::new(false),
             run: Cell::new(0),
             troubles: Cell::default(),
+            is_cut_off: Cell::new(false),
             is_lost: Cell::new(false),
             may_be_shorter: Cell::new(false),
             starting: Mutex::new(()),
@@ -70,9 +73,13 @@ impl Seat {
         self.process.borrow().as_ref().is_some_and(Process::is_running)
     }
 
-    /// It runs, and is not paused.
-    pub fn is_awake(&self) -> bool {
-        self.is_running() && !self.troubles.get().is_paused
+    /// The page knows that it would not answer, or with what is out of date.
+    pub fn is_avoided(&self) -> bool {
+        self.troubles.get().is_paused || self.is_cut_off.get()
+    }
+
+    pub fn is_worth_asking(&self) -> bool {
+        self.is_running() && !self.is_avoided()
     }
 
     pub fn ask(&self, question: Question) -> impl Future<Output = Told> + use<> {

@@ -75,7 +75,7 @@ impl Cluster {
         let seats = self.0.seats().unwrap_or_default();
         let runs = seats.iter().map(|seat| seat.is_running().then(|| seat.run.get())).collect();
         let mut heard: Vec<Decided> = Vec::new();
-        for seat in seats.iter().filter(|seat| seat.is_awake()) {
+        for seat in seats.iter().filter(|seat| seat.is_worth_asking()) {
             heard.extend(told::<Decided>(seat.ask(broker::Question::Decided { topic: topic.to_owned() })).await);
         }
         let has_topic = heard.iter().max_by_key(|decided| decided.metadata_end).map(|decided| decided.has_topic);

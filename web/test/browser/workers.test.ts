@@ -160,6 +160,26 @@ describe.each(BROWSERS)('in %s', (browserName, startBrowser) => {
     expect(found).toEqual(['nothing', 'nothing', 'nothing']);
   });
 
+  test('a leader that is cut off holds up neither the page nor, for more than one request, a producer', async () => {
+    const found = await tab.look<string[]>(`${PRELUDE}
+      const cluster = await Cluster.start({ storage: 'memory' });
+      await cluster.createTopic({ name: 't', partitions: 3 });
+      const { partition } = (await cluster.topics())[0].partitions.find(({ leader }) => leader === 1);
+      const config = { 'request.timeout.ms': '3000', 'delivery.timeout.ms': '20000' };
+      const producer = new cluster.client.Kafka().producer({ config });
+      const all = name => [
+        producer.send({ topic: 't', messages: [{ value: name, partition }] }),
+        cluster.produce({ topic: 't', partition, records: [{ value: name }] }),
+      ];
+      await Promise.all(all('before'));
+      for (const other of [2, 3]) await Promise.all([cluster.cutLink(1, other), cluster.cutLink(other, 1)]);
+      const told = await Promise.all(all('after').map(refusal));
+      told.push(await refusal(cluster.createTopic({ name: 'u', partitions: 1, replicationFactor: 2 })));
+      cluster.kill();
+      return told;`);
+    expect(found).toEqual(['nothing', 'nothing', 'nothing']);
+  });
+
   test('one damaged database keeps nobody else from serving', async () => {
     const found = await tab.look<object>(`${PRELUDE}
       const options = { name: 'damaged', workers: 'each' };

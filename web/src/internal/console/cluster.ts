@@ -34,17 +34,19 @@ export async function persistently<T>(ask: () => Promise<T>, signal?: AbortSigna
   }
 }
 
-export async function metadata(asking: Asking, names: readonly string[] | null = null) {
+export function metadata(asking: Asking, names: readonly string[] | null = null) {
+  return persistently(() => metadataOnce(asking, names));
+}
+
+export async function metadataOnce(asking: Asking, names: readonly string[] | null) {
   const topics = names && names.map(name => ({ topicId: NO_ID, name }));
-  return persistently(async () => {
-    const answer = await asking.ask(Metadata, {
-      topics,
-      allowAutoTopicCreation: false,
-      includeTopicAuthorizedOperations: false,
-    });
-    check(answer);
-    return answer;
+  const answer = await asking.ask(Metadata, {
+    topics,
+    allowAutoTopicCreation: false,
+    includeTopicAuthorizedOperations: false,
   });
+  check(answer);
+  return answer;
 }
 
 /** Those whose whole name the expression matches, by name. Blanks, quotes and commas as the tools take them. */

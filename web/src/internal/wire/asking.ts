@@ -18,6 +18,8 @@ export class Disconnected extends Thrown {
 }
 
 const CLIENT_ID = 'console';
+/** A little more than any request gives its broker. */
+const PATIENCE_MS = 35_000;
 const ANSWER_MAX = 100 << 20;
 
 export class Asking {
@@ -26,7 +28,7 @@ export class Asking {
 
   constructor(private readonly door: Door) {}
 
-  /** To that broker; to whichever runs if none is named. Rejects with `Disconnected` where that is gone. */
+  /** To that broker; to whichever runs if none is named. Rejects with `Disconnected` where that is gone, or silent for long. */
   async ask<Q, A>(api: Api<Q, A>, question: Q, broker = -1): Promise<A> {
     if (this.#isClosed) throw new Error('nobody asks any more');
     let opening = this.#wires.get(broker);
@@ -88,7 +90,8 @@ class Wire {
   async #ask<Q, A>(api: Api<Q, A>, question: Q): Promise<A> {
     const correlation = ++this.#correlation;
     this.connection.send(frame(api, question, correlation));
-    const answer = new Reader(await this.#frame());
+    const timer = setTimeout(() => this.close(), PATIENCE_MS);
+    const answer = new Reader(await this.#frame().finally(() => clearTimeout(timer)));
     if (int32.read(answer) !== correlation) throw new RangeError('an answer to another question');
     if (api.isFlexible) answer.skipTags();
     return api.answer.read(answer);

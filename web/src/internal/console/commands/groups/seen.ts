@@ -1,6 +1,6 @@
 /** Groups as their coordinators tell them, whichever protocol their members speak. */
 
-import { atCoordinator, metadata, persistently, type TopicPartition } from '../../cluster.js';
+import { atCoordinator, metadataOnce, persistently, type TopicPartition } from '../../cluster.js';
 import type { Asking } from '../../../wire/asking.js';
 import { ConsumerGroupDescribe, DescribeGroups, ListGroups, OffsetFetch } from '../../../wire/apis.js';
 import { int16, int32, plainArray, plainString, plainStruct, Reader, type Of } from '../../../wire/types.js';
@@ -34,10 +34,11 @@ const ASSIGNMENT = plainStruct({
 });
 
 export async function listed(asking: Asking) {
-  const { brokers } = await metadata(asking, []);
-  const answers = await Promise.all(
-    brokers.map(({ nodeId }) => persistently(() => asking.ask(ListGroups, { states: [], types: [] }, nodeId))),
-  );
+  // The groups of a broker that has gone are others' once it is no longer named.
+  const answers = await persistently(async () => {
+    const { brokers } = await metadataOnce(asking, []);
+    return Promise.all(brokers.map(({ nodeId }) => asking.ask(ListGroups, { states: [], types: [] }, nodeId)));
+  });
   answers.forEach(check);
   return answers
     .flatMap(({ groups }) => groups)
