@@ -27,6 +27,8 @@ pub(super) enum Lane {
 
 /// For how long others are asked first than a broker that could not help.
 const HELPLESS: Duration = Duration::from_secs(10);
+/// For how long such another is waited for. It may be one that never answers.
+const ANOTHER: Duration = Duration::from_millis(250);
 
 /// Requests that a connection has under way, but for the producer's.
 const IN_FLIGHT_MAX: u32 = 5;
@@ -55,6 +57,8 @@ pub(super) struct Links {
     /// Brokers that could not do what any broker can, cut off from the others as they may be, and until when others are asked
     /// first.
     helpless: SortedMap<Address, Instant>,
+    /// Until when the one is waited for that was last dialled in their place.
+    another_by: Instant,
     next_dial: u64,
     /// Addresses that failed and are not taken yet.
     failed: Vec<Address>,
@@ -91,10 +95,8 @@ impl Links {
         };
         let best = routes().filter_map(|route| rank(&route).map(|rank| (rank, route))).min_by_key(|(rank, _)| *rank);
         if let Some(((helpless, _), route)) = best {
-            if let Some(until) = helpless
-                && self.is_another_coming(turn, routes())
-            {
-                turn.wake_at(until);
+            if helpless.is_some() && self.is_another_coming(turn, routes()) {
+                turn.wake_at(self.another_by);
                 return None;
             }
             return self.with_room(turn, &route);
@@ -115,15 +117,19 @@ impl Links {
         None
     }
 
-    /// Whether a connection is being made to a broker that is not helpless, where none is ready. One is dialled if it can be.
+    /// Whether a broker that is not helpless was dialled a moment ago, where none such is ready. If not, the next one is.
     fn is_another_coming(&mut self, turn: &mut Turn<'_>, routes: impl Iterator<Item = Route>) -> bool {
+        let now = turn.now.monotonic;
         let others: Vec<Route> = routes.filter(|other| !self.helpless.contains_key(&other.0)).collect();
-        if others.iter().any(|other| self.links.contains_key(other)) {
+        if now < self.another_by && others.iter().any(|other| self.links.contains_key(other)) {
             return true;
         }
-        let is_rested = |other: &Route| self.rests.get(&other.0).is_none_or(|rest| rest.until <= turn.now.monotonic);
-        let Some(other) = others.into_iter().find(is_rested) else { return false };
+        let is_rested = |other: &Route| self.rests.get(&other.0).is_none_or(|rest| rest.until <= now);
+        let Some(other) = others.into_iter().find(|other| !self.links.contains_key(other) && is_rested(other)) else {
+            return false;
+        };
         self.dial(turn, other);
+        self.another_by = now + ANOTHER;
         true
     }
 

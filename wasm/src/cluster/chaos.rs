@@ -64,9 +64,8 @@ impl Cluster {
         let is_alone = |seat: &Seat| seats.iter().all(|other| other.id == seat.id || is_cut(seat.id, other.id));
         for seat in &seats {
             seat.is_cut_off.set(is_alone(seat) && !seats.iter().all(|each| is_alone(each)));
-            self.tell_client(seat)?;
         }
-        Ok(())
+        self.steer_client()
     }
 
     pub async fn trouble(&self, id: i32, changes: JsValue) -> Told {
@@ -93,11 +92,16 @@ impl Cluster {
 
     pub(super) fn set_troubles(&self, seat: &Seat, troubles: Troubles) -> Result<(), Refusal> {
         seat.troubles.set(troubles);
-        self.tell_client(seat)
+        self.steer_client()
     }
 
-    fn tell_client(&self, seat: &Seat) -> Result<(), Refusal> {
-        self.0.client()?.set_avoided(host(seat.id), seat.is_avoided());
+    /// After a broker has begun or ended, too: one that is cut off is better than none.
+    pub(super) fn steer_client(&self) -> Result<(), Refusal> {
+        let (client, seats) = (self.0.client()?, self.0.seats()?);
+        let has_better = seats.iter().any(|seat| seat.is_worth_asking());
+        for seat in seats {
+            client.set_avoided(host(seat.id), seat.troubles.get().is_paused || seat.is_cut_off.get() && has_better);
+        }
         Ok(())
     }
 

@@ -29,7 +29,7 @@ impl Cluster {
         let seat = self.0.seat(id)?;
         seat.dismiss();
         seat.end();
-        Ok(())
+        self.steer_client()
     }
 
     /// A clean shutdown of one broker: others lead first what it leads, where they can.
@@ -39,7 +39,8 @@ impl Cluster {
         // Refused only by one that has ended in another way.
         let _ = seat.ask(Question::Stop { with_all: false }).await;
         seat.end();
-        Ok(())
+        // The cluster may have ended meanwhile.
+        self.steer_client().or(Ok(()))
     }
 
     /// A new process over what the last one left.

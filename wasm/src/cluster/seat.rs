@@ -73,13 +73,9 @@ impl Seat {
         self.process.borrow().as_ref().is_some_and(Process::is_running)
     }
 
-    /// The page knows that it would not answer, or with what is out of date.
-    pub fn is_avoided(&self) -> bool {
-        self.troubles.get().is_paused || self.is_cut_off.get()
-    }
-
+    /// It would answer, and not with what is out of date.
     pub fn is_worth_asking(&self) -> bool {
-        self.is_running() && !self.is_avoided()
+        self.is_running() && !self.troubles.get().is_paused && !self.is_cut_off.get()
     }
 
     pub fn ask(&self, question: Question) -> impl Future<Output = Told> + use<> {

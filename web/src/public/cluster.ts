@@ -209,7 +209,8 @@ export class Cluster implements AsyncDisposable {
 
   /**
    * From one broker to another nothing gets through from here on, or everything again, with what was held back. A broker that is
-   * cut off from two that reach each other is as good as down to this class's calls; producers and consumers still reach it.
+   * cut off from two that reach each other is as good as down to this class's calls, while one of those runs; producers and
+   * consumers still reach it.
    */
   async cutLink(from: number, to: number, isCut = true): Promise<void> {
     await this.#engine.call('cutLink', [from, to, isCut]);

@@ -175,9 +175,11 @@ describe.each(BROWSERS)('in %s', (browserName, startBrowser) => {
       for (const other of [2, 3]) await Promise.all([cluster.cutLink(1, other), cluster.cutLink(other, 1)]);
       const told = await Promise.all(all('after').map(refusal));
       told.push(await refusal(cluster.createTopic({ name: 'u', partitions: 1, replicationFactor: 2 })));
+      for (const other of [2, 3]) await cluster.killBroker(other);
+      told.push(await refusal(cluster.topics()));
       cluster.kill();
       return told;`);
-    expect(found).toEqual(['nothing', 'nothing', 'nothing']);
+    expect(found).toEqual(Array(4).fill('nothing'));
   });
 
   test('one damaged database keeps nobody else from serving', async () => {

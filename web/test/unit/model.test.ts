@@ -68,7 +68,8 @@ describe('a produce', () => {
       'response-queue': 200,
       sender: 0,
     });
-    expect(Object.values(occupancy(model)).every(count => count === 0)).toBe(true);
+    // Its connection stays.
+    expect(Object.entries(occupancy(model)).filter(([, count]) => count > 0)).toEqual([['acceptor', 1]]);
     expect(model.passed).toMatchObject({ processor: 1, log: 2, purgatory: 1, handler: 2, sender: 1 });
   });
 

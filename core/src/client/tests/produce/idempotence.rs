@@ -260,6 +260,18 @@ fn brokers_without_producer_ids_are_asked_in_turn() {
 }
 
 #[test]
+fn another_broker_that_is_silent_is_not_waited_for_long() {
+    let mut stage = Stage::with_options(Script::default(), ClientOptions::new(vec![address(1), address(2)]));
+    stage.script.next(Api::InitProducerId, Reaction::Error(ErrorCode::CoordinatorLoadInProgress));
+    let (began, call) = (stage.now.monotonic, stage.ask(Question::Produce(records(&["a"]))));
+    // Its batch is due, and has its connection.
+    stage.tick();
+    stage.script.next(Api::ApiVersions, Reaction::Silence);
+    assert!(first(stage.until_answered(call)).is_ok());
+    assert!((250..1_000).contains(&stage.now.monotonic.since(began).as_millis()), "{:?}", stage.now);
+}
+
+#[test]
 fn a_late_answer_to_the_last_producer_id_does_not_say_that_the_next_is_known() {
     let mut stage = Stage::new(Script::default());
     (0..3).for_each(|_| stage.script.next(Api::Produce, Reaction::Silence));
