@@ -27,7 +27,7 @@ pub(super) enum Lane {
 
 /// For how long others are asked first than a broker that could not help.
 const HELPLESS: Duration = Duration::from_secs(10);
-/// For how long such another is waited for. It may be one that never answers.
+/// For how long a connection to another is waited for in the place of a silent one. That may never answer either.
 const ANOTHER: Duration = Duration::from_millis(250);
 
 /// Requests that a connection has under way, but for the producer's.
@@ -48,15 +48,23 @@ struct Rest {
     until: Instant,
 }
 
+/// A broker that could not do what any broker can, cut off from the others as it may be.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+struct Helpless {
+    /// Others are asked first until then.
+    until: Instant,
+    /// It has let a request time out, and would name itself as the leader again over another lane. One that has only refused is
+    /// worth asking once more: every broker does so until it has fetched its first producer ids.
+    is_silent: bool,
+}
+
 #[derive(Clone, Debug, Default)]
 pub(super) struct Links {
     links: SortedMap<Route, Link>,
     /// Exactly the connections of `links`.
     routes: SortedMap<ConnectionId, Route>,
     rests: SortedMap<Address, Rest>,
-    /// Brokers that could not do what any broker can, cut off from the others as they may be, and until when others are asked
-    /// first.
-    helpless: SortedMap<Address, Instant>,
+    helpless: SortedMap<Address, Helpless>,
     /// Until when the one is waited for that was last dialled in their place.
     another_by: Instant,
     next_dial: u64,
@@ -85,7 +93,7 @@ impl Links {
     /// least is.
     pub fn any(&mut self, turn: &mut Turn<'_>, addresses: &[Address], lane: Lane) -> Option<&mut Connection> {
         let now = turn.now.monotonic;
-        self.helpless.retain(|_, until| *until > now);
+        self.helpless.retain(|_, helpless| helpless.until > now);
         let routes = || addresses.iter().map(|address| (address.clone(), lane));
         let rank = |route: &Route| match self.links.get(route)? {
             Link::Open(connection) if connection.is_ready() => {
@@ -95,7 +103,15 @@ impl Links {
         };
         let best = routes().filter_map(|route| rank(&route).map(|rank| (rank, route))).min_by_key(|(rank, _)| *rank);
         if let Some(((helpless, _), route)) = best {
-            if helpless.is_some() && self.is_another_coming(turn, routes()) {
+            let is_new = |other: &Route| !self.links.contains_key(other) && !self.helpless.contains_key(&other.0);
+            let is_rested = |other: &Route| self.rests.get(&other.0).is_none_or(|rest| rest.until <= now);
+            let other = routes().find(|other| is_new(other) && is_rested(other)).filter(|_| helpless.is_some());
+            if let Some(other) = other {
+                self.dial(turn, other);
+                self.another_by = now + ANOTHER;
+            }
+            let is_coming = |other: Route| self.links.contains_key(&other) && !self.helpless.contains_key(&other.0);
+            if helpless.is_some_and(|helpless| helpless.is_silent) && now < self.another_by && routes().any(is_coming) {
                 turn.wake_at(self.another_by);
                 return None;
             }
@@ -115,22 +131,6 @@ impl Links {
             None => self.trouble = Some(ClientError::Unreachable("no address is known".to_owned())),
         }
         None
-    }
-
-    /// Whether a broker that is not helpless was dialled a moment ago, where none such is ready. If not, the next one is.
-    fn is_another_coming(&mut self, turn: &mut Turn<'_>, routes: impl Iterator<Item = Route>) -> bool {
-        let now = turn.now.monotonic;
-        let others: Vec<Route> = routes.filter(|other| !self.helpless.contains_key(&other.0)).collect();
-        if now < self.another_by && others.iter().any(|other| self.links.contains_key(other)) {
-            return true;
-        }
-        let is_rested = |other: &Route| self.rests.get(&other.0).is_none_or(|rest| rest.until <= now);
-        let Some(other) = others.into_iter().find(|other| !self.links.contains_key(other) && is_rested(other)) else {
-            return false;
-        };
-        self.dial(turn, other);
-        self.another_by = now + ANOTHER;
-        true
     }
 
     fn with_room(&mut self, turn: &Turn<'_>, route: &Route) -> Option<&mut Connection> {
@@ -188,10 +188,10 @@ impl Links {
         }
     }
 
-    /// The broker has not answered in time, or that it cannot do now what any broker can.
+    /// The broker answered that it cannot do now what any broker can.
     pub fn on_helpless(&mut self, turn: &Turn<'_>, connection: ConnectionId) {
         if let Some((address, _)) = self.routes.get(&connection) {
-            self.helpless.insert(address.clone(), turn.now.monotonic + HELPLESS);
+            self.helpless.insert(address.clone(), Helpless { until: turn.now.monotonic + HELPLESS, is_silent: false });
         }
     }
 
@@ -236,8 +236,7 @@ impl Links {
             match self.links.get(&route) {
                 Some(Link::Open(connection)) => {
                     let id = connection.id();
-                    // One that is cut off would name itself as the leader again, over another lane.
-                    self.on_helpless(turn, id);
+                    self.helpless.insert(route.0, Helpless { until: now + HELPLESS, is_silent: true });
                     lost.extend(self.close(turn, id, ClientError::Disconnected));
                 }
                 _ => {

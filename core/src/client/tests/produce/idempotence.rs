@@ -260,15 +260,20 @@ fn brokers_without_producer_ids_are_asked_in_turn() {
 }
 
 #[test]
-fn another_broker_that_is_silent_is_not_waited_for_long() {
-    let mut stage = Stage::with_options(Script::default(), ClientOptions::new(vec![address(1), address(2)]));
-    stage.script.next(Api::InitProducerId, Reaction::Error(ErrorCode::CoordinatorLoadInProgress));
-    let (began, call) = (stage.now.monotonic, stage.ask(Question::Produce(records(&["a"]))));
-    // Its batch is due, and has its connection.
-    stage.tick();
-    stage.script.next(Api::ApiVersions, Reaction::Silence);
-    assert!(first(stage.until_answered(call)).is_ok());
-    assert!((250..1_000).contains(&stage.now.monotonic.since(began).as_millis()), "{:?}", stage.now);
+fn after_a_time_out_another_broker_is_asked_who_leads_unless_that_is_silent_too() {
+    for is_silent in [false, true] {
+        let mut stage = Stage::with_options(Script::default(), ClientOptions::new(vec![address(1), address(2)]));
+        assert_eq!(produce(&mut stage, "one"), kept(0));
+        stage.script.next(Api::Produce, Reaction::Silence);
+        if is_silent {
+            stage.script.next(Api::ApiVersions, Reaction::Silence);
+        }
+        let began = stage.now.monotonic;
+        assert_eq!(produce(&mut stage, "two"), kept(1));
+        assert_eq!(stage.now.monotonic.since(began).as_secs(), 30);
+        let asked = stage.script.heard_of(Api::Metadata);
+        assert_eq!(asked[0].connection == asked[1].connection, is_silent);
+    }
 }
 
 #[test]
