@@ -308,6 +308,7 @@ impl Broker {
 
     fn on_outcome(&mut self, turn: &mut Turn<'_>, outcome: &CommitOutcome) {
         self.topics.on_outcome(turn, outcome);
+        self.waits.unanswered.on_outcome(&self.topics, outcome);
         let mut released: Released = self.waits.delete_records.on_outcome(turn, &self.topics, outcome);
         match outcome {
             CommitOutcome::Committed(marks) => {
@@ -355,7 +356,7 @@ impl Broker {
         loop {
             self.settle(turn);
             let mut has_worked = self.network.work(turn, &mut self.queue, &self.topics.catalog.config);
-            self.handlers.take_requests(turn, &mut self.queue, &self.topics, self.stages);
+            self.handlers.take_requests(turn, &mut self.queue, &self.topics, &self.waits.unanswered, self.stages);
             while let Some(request) = self.handlers.take_done(turn.now.monotonic) {
                 has_worked = true;
                 self.handle(turn, request);

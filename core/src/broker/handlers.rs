@@ -15,7 +15,7 @@ use super::{
     peer::{self, is_of_metadata_log},
     request_queue::{Request, RequestQueue},
     stages::StageTimes,
-    wait::{Released, Waits, asking::Verified, unpacking::Unpacking},
+    wait::{Released, Waits, asking::Verified, unanswered::UnansweredAppends, unpacking::Unpacking},
 };
 use crate::{
     effect::Listener,
@@ -44,6 +44,7 @@ impl Handlers {
         turn: &mut Turn<'_>,
         queue: &mut RequestQueue,
         topics: &Topics,
+        unanswered: &UnansweredAppends,
         stages: StageTimes,
     ) {
         let now = turn.now.monotonic;
@@ -53,7 +54,10 @@ impl Handlers {
         }
         let is_resting = topics.dir.queued_bytes() > 2 * QUEUED_BYTES_MAX;
         // P1: a connection that has a Produce in hand has nothing but Produces.
-        let may_go = |request: &Request| request.ask.api != Api::Produce || !is_storage_behind(topics);
+        let may_go = |request: &Request| match request.ask.api {
+            Api::Produce => !is_storage_behind(topics),
+            _ => !unanswered.holds_up(request.ask),
+        };
         for (slot, handler) in self.slots.iter_mut().take(count).zip(0..) {
             if slot.is_some() || is_resting {
                 continue;

@@ -15,6 +15,7 @@ pub(super) mod forward;
 pub(super) mod list_offsets;
 pub(super) mod peer;
 pub(super) mod produce;
+pub(super) mod unanswered;
 pub(super) mod unpacking;
 
 use std::time::Duration;
@@ -22,7 +23,7 @@ use std::time::Duration;
 use self::{
     asking::AskingWaits, behind::Behind, commit::CommitWaits, delete_records::DeleteRecordsWaits, envelope::Envelopes,
     fetch::FetchWaits, forward::ForwardWaits, list_offsets::ListOffsetsWaits, peer::PeerWaits, produce::ProduceWaits,
-    unpacking::UnpackingWaits,
+    unanswered::UnansweredAppends, unpacking::UnpackingWaits,
 };
 use super::{
     NetworkLimits,
@@ -45,6 +46,7 @@ pub(super) struct Waits {
     pub unpacking: UnpackingWaits,
     behind: Behind,
     pub produce: ProduceWaits,
+    pub unanswered: UnansweredAppends,
     pub fetch: FetchWaits,
     pub list_offsets: ListOffsetsWaits,
     pub delete_records: DeleteRecordsWaits,

@@ -117,6 +117,32 @@ fn acks_0_is_never_answered_and_a_refusal_ends_the_connection() {
     assert!(matches!(last, Some(Event::ConnectionClosed { why: CloseReason::Acks0Failed, .. })));
 }
 
+/// Two records with acks=0 on their way to storage, each in a commit of its own, and a Fetch behind them that wants no wait.
+fn reading_behind_acks_0() -> Driven<Node> {
+    let mut broker = with_topic(options());
+    broker.hold();
+    for request in [produce(5, 0, "a"), produce(6, 0, "b"), frames::fetch(9, FetchFrom { wait: 0, ..from(0) })] {
+        broker.send(1, &request);
+    }
+    assert_eq!(broker.receive(1), None);
+    broker
+}
+
+#[test]
+fn a_read_behind_acks_0_sees_its_records_and_holds_up_no_other() {
+    let mut broker = reading_behind_acks_0();
+    assert_eq!(read_back(&mut broker), Vec::<String>::new());
+    broker.release();
+    assert_eq!(values(&frames::fetched(broker.receive(1).unwrap())), [(0, "a".into()), (1, "b".into())]);
+}
+
+#[test]
+fn a_read_behind_acks_0_is_answered_when_its_records_are_lost() {
+    let mut broker = reading_behind_acks_0();
+    broker.fail_one(storage::broken());
+    assert_eq!(values(&frames::fetched(broker.receive(1).unwrap())), []);
+}
+
 /// KAFKA-3703. The first of them is with the processor, or with a handler, when the producer leaves.
 #[test]
 fn what_was_sent_with_acks_0_is_kept_after_its_producer_has_left() {

@@ -34,7 +34,7 @@
 //! - A transactional batch of an epoch that is yet to come leaves no trace. After one, Kafka may want the producer's next at sequence 0.
 //! - A refusal has words of its own, and has some where Kafka's has none. Of a request 10,000 wrong records are named at most.
 //! - A Produce waits for storage in `wait/produce` where Kafka's thread would block. With acks=-1 its timeout runs meanwhile;
-//!   with acks=0 the next request may not see its records yet.
+//!   with acks=0 only the reads behind it wait, and a commit that fails does not end its connection.
 
 mod checking;
 
@@ -52,7 +52,7 @@ use crate::{
         wait::{
             Waits,
             asking::{AskedTransaction, Asking, Begun},
-            produce::{AppendAnswer, Awaited, ParkedProduce, ProduceWaits},
+            produce::{AppendAnswer, Awaited, ParkedProduce},
             unpacking::Unpacking,
         },
     },
@@ -189,12 +189,12 @@ impl Topics {
         waits: &mut Waits,
     ) -> Handled {
         match produce.go_on(turn, self, &mut waits.unpacking.share) {
-            true => self.append_all(turn, produce, &mut waits.produce),
+            true => self.append_all(turn, produce, waits),
             false => waits.unpacking.park(turn, Unpacking::Produce(produce)),
         }
     }
 
-    fn append_all(&mut self, turn: &mut Turn<'_>, produce: Checking, waits: &mut ProduceWaits) -> Handled {
+    fn append_all(&mut self, turn: &mut Turn<'_>, produce: Checking, waits: &mut Waits) -> Handled {
         let Checking { ask, request, verified, body, keeps, checked, .. } = produce;
         let ProduceRequest { acks, timeout, topics, .. } = request;
         let hot_before = self.dir.hot_bytes();
@@ -233,9 +233,10 @@ impl Topics {
                 .for_each(|Awaited { id, .. }| self.partitions.get_mut(*id).into_iter().for_each(Partition::copy_last));
         }
         if acks == 0 {
+            waits.unanswered.on_appended(self, ask.connection, &awaited);
             return if answer.has_refused() { Handled::Close(CloseReason::Acks0Failed) } else { Handled::Silent };
         }
-        waits.finish(
+        waits.produce.finish(
             turn,
             self,
             ParkedProduce { ask, is_all: acks == ACKS_ALL, answer: AppendAnswer::Produce(answer), awaited },

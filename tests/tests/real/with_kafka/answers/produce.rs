@@ -93,8 +93,6 @@ fn records_are_taken_in_every_version() {
                 side.tell(version, &request);
             }
         }
-        // Differs (decision 35): a read right behind acks=0 may come before storage has that batch.
-        produce(both, "the last", 12, ("produced", 0), &batch_at(1_000, &[b"three"]).bytes());
         both.ask("all of it", 12, |_| fetching("produced", 0, 0));
     });
 }
