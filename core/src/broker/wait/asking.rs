@@ -15,7 +15,7 @@ use crate::{
     error::ErrorCode,
     ids::*,
     log::producer_state::Guard,
-    sorted::SortedMap,
+    sorted::{SortedMap, sort_by, sort_by_key},
     time::Instant,
     trace::{Event, event::WaitReason},
     turn::Turn,
@@ -73,18 +73,27 @@ impl Asking {
 /// What is known of the transaction that a request writes in.
 #[derive(Clone, Debug, Default)]
 pub(in crate::broker) struct Verified {
+    /// Both sorted: each partition of a request is looked up.
     begun: Vec<Begun>,
     refused: Vec<(NamedPartition, ErrorCode)>,
 }
 
 impl Verified {
+    fn new(mut begun: Vec<Begun>, mut refused: Vec<(NamedPartition, ErrorCode)>) -> Self {
+        sort_by_key(&mut begun, |begun| begun.id);
+        sort_by(&mut refused, |(one, _), (other, _)| one.cmp(other));
+        Self { begun, refused }
+    }
+
     pub fn guard(&self, id: TopicPartition) -> Option<Guard> {
-        self.begun.iter().find(|begun| begun.id == id).map(|begun| begun.guard)
+        let at = self.begun.binary_search_by_key(&id, |begun| begun.id).ok()?;
+        Some(self.begun[at].guard)
     }
 
     /// Why the partition is not in the transaction, if it is not.
     pub fn error(&self, topic: &str, partition: PartitionIndex) -> Option<ErrorCode> {
-        self.refused.iter().find(|((of, index), _)| **of == *topic && *index == partition).map(|(_, error)| *error)
+        let at = self.refused.binary_search_by_key(&(topic, partition), |((of, index), _)| (of, *index)).ok()?;
+        Some(self.refused[at].1)
     }
 }
 
@@ -159,7 +168,7 @@ impl AskingWaits {
         }
         if let Some(Parked { ask, body, asking, .. }) = self.parked.remove(&request) {
             turn.note(Event::RequestReleased { request, expired: false });
-            self.verified.push((ask, body, Verified { begun: asking.begun, refused }));
+            self.verified.push((ask, body, Verified::new(asking.begun, refused)));
         }
     }
 
@@ -198,6 +207,15 @@ mod tests {
     fn ask(request: u64, connection: u64) -> Ask {
         let (request, connection) = (RequestId(request), ConnectionId(connection));
         Ask { request, connection, listener: Listener::Client, api: Api::Produce, version: 12, correlation: 5 }
+    }
+
+    #[test]
+    fn a_refusal_is_found_in_whatever_order_it_was_told() {
+        let told = [("u", 0), ("t", 7), ("t", 2), ("a", 9)];
+        let refused = told.map(|(topic, index)| ((topic.into(), index), ErrorCode::InvalidTxnState));
+        let verified = Verified::new(Vec::new(), refused.to_vec());
+        assert_eq!(told.map(|(topic, index)| verified.error(topic, index)), [Some(ErrorCode::InvalidTxnState); 4]);
+        assert_eq!(verified.error("t", 0), None);
     }
 
     #[test]
