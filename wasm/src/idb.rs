@@ -78,28 +78,20 @@ impl Inner {
 }
 
 impl IdbStorage {
-    /// Opens the database of this name, which is made if it is missing. One whose filling was broken off is removed.
+    /// Opens the database of this name, which is made if it is missing. One whose filling was broken off is `Missing`.
     pub async fn open(name: &str, durability: Durability) -> Result<Self, StorageError> {
-        let mut opened = Self::open_all(&[name.to_owned()], durability).await?;
-        opened.remove(0)
+        let opened = Self::open_as_it_is(name, durability, true).await?;
+        opened.check_filled().map(|()| opened)
     }
 
-    /// Opens several that are one whole, as far as each can be opened: where the filling of any was broken off, all are
-    /// removed and made anew.
+    /// Opens several that are one whole, as far as each can be opened: where the filling of any was broken off, none.
     pub async fn open_all(
         names: &[String],
         durability: Durability,
     ) -> Result<Vec<Result<Self, StorageError>>, StorageError> {
-        let open = || together::all(names.iter().map(|name| Self::open_as_it_is(name, durability, true)));
-        let opened = open().await;
-        if !opened.iter().flatten().any(Self::is_unfinished) {
-            return Ok(opened);
-        }
-        opened.iter().flatten().for_each(Self::close);
-        for name in names {
-            Self::delete(name).await?;
-        }
-        Ok(open().await)
+        let opened = together::all(names.iter().map(|name| Self::open_as_it_is(name, durability, true))).await;
+        opened.iter().flatten().try_for_each(Self::check_filled)?;
+        Ok(opened)
     }
 
     /// Whether there is a database of this name. It is not made.
@@ -117,13 +109,7 @@ impl IdbStorage {
     /// `Missing` where it is not.
     pub async fn open_existing(name: &str, durability: Durability) -> Result<Self, StorageError> {
         let opened = Self::open_as_it_is(name, durability, false).await?;
-        match opened.is_unfinished() {
-            false => Ok(opened),
-            true => {
-                let detail = format!("`{name}` was never filled to its end");
-                Err(StorageError { outcome: Outcome::Definite, kind: StorageErrorKind::Missing, detail })
-            }
-        }
+        opened.check_filled().map(|()| opened)
     }
 
     async fn open_as_it_is(name: &str, durability: Durability, may_create: bool) -> Result<Self, StorageError> {

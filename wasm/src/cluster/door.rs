@@ -82,7 +82,7 @@ pub(super) async fn open(options: &StartOptions, staged: Option<Staged>) -> Resu
             let (shelf, brokers) = (Shelf::first(&name), sources.len() as u16);
             let databases = shelf.databases(brokers);
             if let Err(why) = fill_all(&databases, &sources).await {
-                // What could not be removed is marked, and removed by its next start.
+                // What could not be removed is marked, and the next copy takes its place.
                 let _ = delete_all(&databases).await;
                 return Err(Refusal::of_opening(why));
             }

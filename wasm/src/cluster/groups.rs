@@ -1,11 +1,16 @@
 //! Groups, as an administrator learns of them: every broker lists those that it coordinates.
 
+use std::time::Duration;
+
+use gloo_timers::future::sleep;
 use ottla_core::{
     client::{
         Question, Reply,
         question::GroupMember,
         reply::{ClusterMetadata, ListedGroup},
     },
+    config::topic::OFFSETS_TOPIC,
+    error::ErrorCode,
     ids::{BrokerId, PartitionIndex},
 };
 use ottla_js::error::Refusal;
@@ -13,38 +18,65 @@ use ottla_js::error::Refusal;
 use super::{Cluster, Told};
 use crate::convert::{self, GroupView};
 
+/// A coordinator that has died has a successor, which has loaded its groups, within so many rests.
+const TRIES_MAX: u32 = 20;
+const REST: Duration = Duration::from_millis(250);
+
 impl Cluster {
-    /// A broker that does not answer coordinates none.
+    /// Refuses while a coordinator is missing: its groups would be taken for gone.
     pub async fn groups(&self) -> Told {
+        let may_pass = |why: &Refusal| why.retriable && why.code != ErrorCode::RequestTimedOut.name();
+        let mut tries = 1..TRIES_MAX;
+        loop {
+            match self.groups_now().await {
+                Err(why) if may_pass(&why) && tries.next().is_some() => sleep(REST).await,
+                told => return told,
+            }
+        }
+    }
+
+    async fn groups_now(&self) -> Told {
         let Reply::Metadata(metadata) = self.ask(Question::Metadata { topics: None, create: false }, None).await?
         else {
             return Err(Refusal::closed());
         };
+        let offsets = metadata.topics.iter().find(|topic| topic.name == OFFSETS_TOPIC);
+        let leads = |leader| offsets.is_some_and(|topic| topic.partitions.iter().any(|of| of.leader == leader));
+        if leads(None) {
+            return Err(Refusal::kafka(ErrorCode::CoordinatorNotAvailable, None));
+        }
         let partitions = partitions_of(&metadata);
         let mut groups = Vec::new();
         for broker in &metadata.brokers {
-            let listed = self.ask(Question::ListGroups { broker: broker.id }, None).await;
-            let Ok(Reply::ListGroups(listed)) = listed else { continue };
+            let listed = match self.ask(Question::ListGroups { broker: broker.id }, None).await {
+                Ok(Reply::ListGroups(listed)) => listed,
+                Err(why) if leads(Some(broker.id)) => return Err(why),
+                _ => continue,
+            };
             for group in listed {
-                groups.extend(self.look_at(broker.id, group, &partitions).await);
+                match self.look_at(broker.id, group, &partitions).await {
+                    Ok(view) => groups.push(view),
+                    Err(why) if why.retriable => return Err(why),
+                    // It is gone, or cannot be described: no member's bytes may hide all other groups.
+                    Err(_) => {}
+                }
             }
         }
         Ok(convert::groups(&groups))
     }
 
-    /// `None`: it is gone, or moves to another coordinator.
     async fn look_at(
         &self,
         coordinator: BrokerId,
         ListedGroup { id, kind, .. }: ListedGroup,
         partitions: &[(String, PartitionIndex)],
-    ) -> Option<GroupView> {
+    ) -> Result<GroupView, Refusal> {
         let question = Question::DescribeGroup { coordinator, group: id.clone(), kind };
-        let Ok(Reply::DescribeGroup(group)) = self.ask(question, None).await else { return None };
+        let Reply::DescribeGroup(group) = self.ask(question, None).await? else { return Err(Refusal::closed()) };
         let member = GroupMember { group: id.clone(), epoch: -1, ..GroupMember::default() };
         let question = Question::OffsetFetch { coordinator, member, partitions: partitions.to_vec(), is_stable: false };
-        let Ok(Reply::OffsetFetch(offsets)) = self.ask(question, None).await else { return None };
-        Some(GroupView { id, coordinator, group, offsets })
+        let Reply::OffsetFetch(offsets) = self.ask(question, None).await? else { return Err(Refusal::closed()) };
+        Ok(GroupView { id, coordinator, group, offsets })
     }
 }
 

@@ -69,15 +69,20 @@ impl Shelf {
 
     async fn pointed_at(cluster: &str) -> Result<Option<Self>, Refusal> {
         let first = Self::first(cluster);
-        match IdbStorage::open_existing(&first.pointer(), Durability::Relaxed).await {
-            Ok(pointer) => {
-                let files = pointer.list(String::new()).await.map_err(Refusal::of_opening)?;
-                Ok(files.first().map(|found| Self { is_second: *found.file == *SECOND, ..first }))
-            }
+        let files =
+            async { IdbStorage::open_existing(&first.pointer(), Durability::Relaxed).await?.list(String::new()).await };
+        match files.await {
+            Ok(files) => Ok(files.first().map(|found| Self { is_second: *found.file == *SECOND, ..first })),
             Err(why) if why.kind == StorageErrorKind::Missing => Ok(None),
             // To look for a database is to begin making it. Where those that are there open, only a missing one wants room.
             Err(why) if why.kind == StorageErrorKind::NoSpace && first.size().await?.is_some() => Ok(None),
-            Err(why) => Err(Refusal::of_opening(why)),
+            Err(why) => Err(match Refusal::of_opening(why) {
+                // Other databases open, so this one is damaged. Both shelves may hold something: nobody guesses.
+                refusal if refusal.code == "no-storage" && first.size().await.is_ok() => {
+                    Refusal { code: "cannot-open", ..refusal }
+                }
+                refusal => refusal,
+            }),
         }
     }
 

@@ -1,7 +1,7 @@
 //! A database that is filled from elsewhere (an import, a copy): until its filling is over it is marked, and whoever
 //! finds the mark later knows that the filling was broken off.
 
-use ottla_core::effect::{Outcome, StorageError};
+use ottla_core::effect::{Outcome, StorageError, StorageErrorKind};
 use wasm_bindgen::JsValue;
 
 use super::{Durability, IdbStorage, NAMES, event::End, storage_error};
@@ -25,8 +25,12 @@ impl IdbStorage {
         self.mark(false).await
     }
 
-    pub(super) fn is_unfinished(&self) -> bool {
-        self.0.directory.borrow().is_unfinished()
+    pub(super) fn check_filled(&self) -> Result<(), StorageError> {
+        if !self.0.directory.borrow().is_unfinished() {
+            return Ok(());
+        }
+        let detail = format!("`{}` was never filled to its end", self.0.name);
+        Err(StorageError { outcome: Outcome::Definite, kind: StorageErrorKind::Missing, detail })
     }
 
     async fn mark(&self, is_unfinished: bool) -> Result<(), StorageError> {

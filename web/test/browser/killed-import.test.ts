@@ -40,7 +40,7 @@ const IN_PAGE = `${PRELUDE}
     await cluster.stop();
     return found.join();
   };
-  const killedImport = async (file, halt) => {
+  const killed = async (begin, halt) => {
     const [{ Worker }, workers] = [globalThis, []];
     await new Promise((halted, missed) => {
       globalThis.Worker = class extends Worker {
@@ -50,12 +50,13 @@ const IN_PAGE = `${PRELUDE}
           this.addEventListener('message', ({ data }) => data === 'halted' && halted());
         }
       };
-      Cluster.import(file, { name, replace: true, workers: 'each' }).then(missed, missed);
+      begin().then(missed, missed);
     });
     globalThis.Worker = Worker;
     workers.forEach(worker => worker.terminate());
     await navigator.locks.request('ottla-cluster-mine', () => {});
-  };`;
+  };
+  const killedImport = (file, halt) => killed(() => Cluster.import(file, { name, replace: true, workers: 'each' }), halt);`;
 
 const FIRST = ['.1', '.2', '.3', '.room'];
 const SECOND = ['.b.1', '.b.2', '.b.3', '.room', '.shelf'];
@@ -118,6 +119,23 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
       await killedImport(files.one, { what: 'readwrite', ending: '.shelf', nth: 1 });
       return held(Cluster.start({ name }));`);
     expect(found).toBe('two');
+  });
+
+  test('a copy that was killed does not open as an empty cluster', async () => {
+    const found = await tab.look(`${IN_PAGE}
+      await killed(() => Cluster.start({ name, open: 'copy' }), { what: 'readwrite', ending: 'copy-1.2', nth: 2 });
+      await navigator.locks.request('ottla-cluster-mine-copy-1', () => {});
+      return refusal(Cluster.start({ name: 'mine-copy-1' })).finally(() => Cluster.delete('mine-copy-1'));`);
+    expect(found).toBe('cannot-open');
+  });
+
+  test('a damaged pointer is not taken for a browser without storage, and can be deleted', async () => {
+    const found = await tab.look(`${IN_PAGE}
+      await new Promise(made => (indexedDB.open('ottla-odd.shelf', 1).onsuccess = ({ target }) => made(target.result.close())));
+      const refused = await refusal(Cluster.start({ name: 'odd' }));
+      await Cluster.delete('odd');
+      return [refused, (await indexedDB.databases()).filter(({ name }) => name.includes('odd'))];`);
+    expect(found).toEqual(['cannot-open', []]);
   });
 
   test('imports follow one another, and whoever reads, copies, lists or deletes finds the last', async () => {
