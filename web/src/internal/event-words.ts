@@ -3,6 +3,8 @@
 import { apiName } from './apis.js';
 import { text, textIfKnown, type Value } from './locale.js';
 
+/** As in Kafka's `Uuid`. No list of topics has it. */
+const METADATA_TOPIC_ID = 'AAAAAAAAAAAAAAAAAAAAAQ';
 export interface Happening {
   name: string;
   [field: string]: number | string | boolean | bigint;
@@ -25,7 +27,8 @@ export function eventWords(event: Happening, topicNames: ReadonlyMap<string, str
   for (const [field, value] of Object.entries(event))
     of[field] = typeof value === 'boolean' || FLAGS.includes(field) ? flagWords(value) : value;
   const topic = event['topic'];
-  if (typeof topic === 'string') of['topic'] = topicNames.get(topic) ?? topic;
+  if (typeof topic === 'string')
+    of['topic'] = topic === METADATA_TOPIC_ID ? '__cluster_metadata' : (topicNames.get(topic) ?? topic);
   if (typeof event['why'] === 'string') of['why'] = whyWords(event['why']);
   if (event['api_key'] !== undefined) of['api'] = apiName(Number(event['api_key']));
   const isLedByNobody = event.name === 'LeaderChanged' && Number(event['leader']) < 0;

@@ -52,6 +52,8 @@ export class RateBound {
 export class PointerSource extends Changing {
   stored = 0;
   dropped = 0;
+  /** Sent and not acknowledged: they may be stored. */
+  unconfirmed = 0;
   failure: Failure | undefined;
 
   #running: { cluster: RunningCluster; stop: AbortController; bound: RateBound } | undefined;
@@ -150,6 +152,8 @@ export class PointerSource extends Changing {
       this.#late.delete(kind);
       this.changed();
     } catch (error) {
+      this.unconfirmed += records.length;
+      this.changed();
       if (this.#running !== running) return;
       if (failureOf(error).code !== 'REQUEST_TIMED_OUT' || this.#late.delete(kind)) return this.#fail(error);
       this.#late.add(kind);

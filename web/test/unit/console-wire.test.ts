@@ -1,7 +1,8 @@
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { addPartitions, moveReplicas } from '../../src/internal/administration.js';
 import type { RunningCluster } from '../../src/internal/cluster.js';
 import * as apis from '../../src/internal/wire/apis.js';
+import { Asking, Disconnected } from '../../src/internal/wire/asking.js';
 import { int16, int32, int64, int8, Reader, uint16, Unfit, Writer } from '../../src/internal/wire/types.js';
 import answers from '../console/fixtures/answers.json' with { type: 'json' };
 import { replaying } from '../console/replay.js';
@@ -53,4 +54,19 @@ test('the page and the console refuse such a number, and ask no broker', async (
   await expect(moveReplicas(cluster, 'orders', 0, [2 ** 32 + 1])).rejects.toMatchObject(refusal);
   const { out, code } = await tell('kafka-topics --create --topic orders --partitions 4294967299', cluster);
   expect([code, ...out]).toEqual([1, expect.stringContaining('4294967299 is not a whole number from')]);
+});
+
+test('a silent broker is given up, though not within the 30 s that a request may give it', async () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  let close!: () => void;
+  const end = new Promise(ended => (close = () => ended({ done: true })));
+  const silent = { send() {}, close, [Symbol.asyncIterator]: () => ({ next: () => end }) };
+  const failed = vi.fn();
+  const api = { ...apis.DeleteGroups, question: int8 };
+  new Asking({ connect: async () => silent as never }).ask(api, 0).catch(failed);
+  await vi.advanceTimersByTimeAsync(31_000);
+  expect(failed).not.toHaveBeenCalled();
+  await vi.advanceTimersByTimeAsync(5_000);
+  expect(failed).toHaveBeenCalledWith(expect.any(Disconnected));
 });

@@ -64,3 +64,13 @@ test('a record that cannot be fetched hides no group', async () => {
   await grouping.look();
   expect([grouping.unseen, grouping.groups.length]).toEqual([undefined, 1]);
 });
+
+test('a deletion that has failed is no success by what is done after it', async () => {
+  vi.spyOn(cluster, 'connect').mockRejectedValue(new FakeError('NETWORK_EXCEPTION'));
+  vi.spyOn(cluster, 'topics').mockImplementation(() => new Promise(found => setTimeout(found, 1_000, [])));
+  const deleting = grouping.delete(grouping.groups[0]!);
+  await vi.waitUntil(() => grouping.failure);
+  void grouping.join('orders');
+  await wait();
+  expect([await deleting, grouping.unanswered]).toEqual([false, 0]);
+});

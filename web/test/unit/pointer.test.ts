@@ -74,4 +74,5 @@ test('one time-out may be a machine that slept, and the second ends it', async (
     await vi.advanceTimersByTimeAsync(300);
     expect(source.isOn).toBe(isOn);
   }
+  expect([source.stored, source.unconfirmed]).toEqual([0, 2]);
 });

@@ -1,6 +1,6 @@
 import { expect, test, vi } from 'vitest';
 import { Transacting } from '../../src/internal/screen/transactions/transacting.js';
-import { FakeCluster } from '../fake.js';
+import { FakeCluster, FakeError } from '../fake.js';
 
 test.each([1, 2, 3, 4, 5, 6])('a screen that is left during call %i of its consumers leaves none behind', async at => {
   const cluster = new FakeCluster();
@@ -22,4 +22,20 @@ test.each([1, 2, 3, 4, 5, 6])('a screen that is left during call %i of its consu
   vi.spyOn(cluster.client, 'Kafka', 'get').mockReturnValue(Kafka as never);
   await transacting.follow((await cluster.topics())[0]);
   expect([calls >= at, connected.size]).toEqual([true, 0]);
+});
+
+test.each([
+  ['TimeoutException', 'committing', 'ready'],
+  ['KafkaException', 'broken', 'broken'],
+])('a commit that ends in a %s leaves it %s, and one more %s', async (exception, ...expected) => {
+  const transacting = new Transacting(new FakeCluster());
+  await transacting.start();
+  const writer = transacting.writers[0]!;
+  writer.stage = 'open';
+  const error = Object.assign(new FakeError('REQUEST_TIMED_OUT'), { exception });
+  writer.producer.commitTransaction = vi.fn().mockRejectedValueOnce(error);
+  for (const stage of expected) {
+    await transacting.act(writer, 'commit');
+    expect(writer.stage).toBe(stage);
+  }
 });

@@ -11,6 +11,7 @@ export const en = {
   'home.live': 'Live',
   'home.lab': 'Lab',
   'home.lessons': 'Lessons',
+  'home.waiting': 'Waiting for the brokers …',
   'home.loading': 'Loading …',
   'home.loading.long': 'If nothing comes, load the page again; the cluster is kept.',
   'page.language': 'Language',
@@ -330,7 +331,8 @@ export const en = {
   'error.NETWORK_EXCEPTION': 'The broker is not there, or went away before it answered.',
   'error.NOT_LEADER_OR_FOLLOWER': 'The partition has no leader for now.',
   'error.LEADER_NOT_AVAILABLE': 'The partition has no leader yet.',
-  'error.REQUEST_TIMED_OUT': 'The broker did not finish in time.',
+  'error.NOT_CONTROLLER': 'No controller has confirmed it. It may still take effect once most brokers run.',
+  'error.REQUEST_TIMED_OUT': 'The broker did not finish in time. A change may still take effect.',
   'error.KAFKA_STORAGE_ERROR': 'The log dir cannot be written. What was acknowledged stays readable.',
   'error.UNKNOWN_SERVER_ERROR': 'The broker met an error of its own.',
 
@@ -355,7 +357,7 @@ export const en = {
   'event.DuplicateFound': 'Request {request} repeats what {topic}-{partition} has at offset {offset}',
   'event.BatchesRead': 'Request {request} read {bytes} bytes of {topic}-{partition} from offset {offset}',
   'event.BatchesReplicated':
-    'Follower of {topic}-{partition} took offsets {from} to {to} ({bytes} bytes) from its leader',
+    'Follower of {topic}-{partition} took {bytes} bytes from its leader: log end {from} → {to}',
   'event.LeaderChanged': '{topic}-{partition}: broker {leader} leads from here on, in epoch {epoch}',
   'event.IsrExpanded': '{topic}-{partition}: broker {replica} joined the in-sync replicas',
   'event.IsrShrunk': '{topic}-{partition}: broker {replica} left the in-sync replicas',

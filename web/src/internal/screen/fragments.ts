@@ -37,6 +37,11 @@ export function coming(): TemplateResult {
   </p>`;
 }
 
+/** Beside a control whose request is not answered yet. */
+export function awaited(words = text('home.waiting')): TemplateResult {
+  return html`<label class="awaited">${words} <progress></progress></label>`;
+}
+
 /** In words what to do; what the browser says about it is for who looks after the host. */
 export function didNotCome({ detail = '' }: Failure): TemplateResult {
   return html`<div role="alert">

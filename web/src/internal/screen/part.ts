@@ -48,3 +48,8 @@ export function guardComposition(event: KeyboardEvent): void {
     event.stopPropagation();
   }
 }
+
+/** Scrolls until there is room on the screen below the part's `.above-effect`. */
+export function showBelow(part: Element | null): void {
+  part?.querySelector('.above-effect')?.scrollIntoView({ block: 'nearest' });
+}

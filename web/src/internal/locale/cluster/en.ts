@@ -2,6 +2,7 @@
 export const clusterEn = {
   'cluster.write': 'Write a record',
   'cluster.write.value': 'What the record says',
+  'cluster.write.last': 'Last stored in partition {partition}.',
   'cluster.write.words': 'It goes to a partition’s leader, and the others fetch it from there.',
   'cluster.legend':
     'Rows are partitions, cells are records to open, by arrow keys too. Readers see those that are filled.',

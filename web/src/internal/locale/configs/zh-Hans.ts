@@ -16,7 +16,7 @@ export const configsZhHans: Record<keyof typeof configsEn, Message> = {
   'config.min.cleanable.dirty.ratio': '对于压实的日志：新内容占多大比例（0 到 1）才再次压实。',
   'config.min.compaction.lag.ms': '消息至少保留多久才可能被压实掉。',
   'config.max.compaction.lag.ms': '超过这段时间就会压实，无论新内容多少。',
-  'config.delete.retention.ms': '没有值的消息保留多久，好让读者知道它的键已经没有了。',
+  'config.delete.retention.ms': '没有值的消息保留多久，好让消费者知道它的键已经没有了。',
   'config.retention.ms': '消息保留多久（毫秒），按所在段的最晚时间戳计算；-1 表示不限。',
   'config.segment.bytes': '段达到这个大小就封存，并开始新的段。',
   'config.segment.ms': '段即使未满，到了这个时长（毫秒）也会封存。',

@@ -39,7 +39,7 @@ export const groupsZhHans: Record<keyof typeof groupsEn, Message> = {
   'lesson.members.2.seen': '客户端 2 交出了两个分区，其余的照读不误。客户端 3 还什么都没有。',
   'lesson.members.why': '协调者比较每个成员现有的和应有的分区。不用换人的，从不去动它。',
   'lesson.members.3': '等客户端 3 得到通知。',
-  'lesson.members.3.seen': '在下一次心跳时，它得到了空出来的两个分区。任何时候，一个分区都没有两个读者。',
+  'lesson.members.3.seen': '在下一次心跳时，它得到了空出来的两个分区。任何时候，一个分区都没有两个消费者。',
   'lesson.members.belief': '“再均衡会让整个组停下。”这要看用的是哪种协议。',
   'lesson.members.real':
     'Broker 从 Kafka 4.0 起支持它；消费者默认仍使用经典协议，需要设置 `group.protocol=consumer`。`kafka-consumer-groups --describe --members --verbose` 会显示每个成员的纪元。',

@@ -37,9 +37,9 @@ export const logsEn = {
   'lesson.keys.3': 'Six orders come without a key.',
   'lesson.keys.3.seen': 'They all went to one partition.',
   'lesson.keys.why':
-    'Without a key, a producer stays with one partition until a batch there is full. One large batch costs less than many small ones.',
+    'Without a key, a producer stays with one partition until it has sent a batch’s worth there (batch.size). So records that come together can share a batch, which costs less.',
   'lesson.keys.4': 'Make batches tiny, 200 bytes, and send twelve more.',
-  'lesson.keys.4.seen': 'Each time a batch is full, the producer moves on. Over time every partition gets its share.',
+  'lesson.keys.4.seen': 'After each batch’s worth, the producer moves on. Over time every partition gets its share.',
   'lesson.keys.belief':
     '“Records without a key go to the partitions in turn, one by one.” Producers did that before Kafka 2.4.',
   'lesson.keys.real':

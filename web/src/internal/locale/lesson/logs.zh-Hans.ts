@@ -36,9 +36,10 @@ export const logsZhHans: Record<keyof typeof logsEn, Message> = {
   'lesson.keys.answer.copies': '每个分区各存一份',
   'lesson.keys.3': '来了六份没有键的订单。',
   'lesson.keys.3.seen': '它们全都进了同一个分区。',
-  'lesson.keys.why': '没有键时，生产者会一直写同一个分区，直到那里的批次装满。一个大批次比许多小批次省事。',
+  'lesson.keys.why':
+    '没有键时，生产者会一直写同一个分区，直到写够一个批次的量（batch.size）。这样，同时到来的消息可以合成一批，更省事。',
   'lesson.keys.4': '把批次调得很小（200 字节），再发十二份。',
-  'lesson.keys.4.seen': '每装满一个批次，生产者就换一个分区。时间长了，各个分区都有份。',
+  'lesson.keys.4.seen': '每写够一个批次的量，生产者就换一个分区。时间长了，各个分区都有份。',
   'lesson.keys.belief': '“没有键的消息会逐条轮流写到各个分区。”Kafka 2.4 之前的生产者才这样做。',
   'lesson.keys.real':
     '分区号是 `murmur2(key)` 除以分区数的余数。增加分区后，同一个键可能落到别处。批次写到 `batch.size` 就算装满，默认 16,384 字节。',

@@ -34,7 +34,7 @@ export const panelEn = {
   'lesson.logs': 'The log, broker by broker',
   'lesson.logs.none': 'There is no topic yet.',
   'lesson.controller': 'Broker {broker} is the controller: it decides who leads.',
-  'lesson.eligible': 'They may lead, too: {brokers}.',
+  'lesson.eligible': 'Also eligible to lead: {brokers}.',
   'lesson.readers': 'Read by client {clients}.',
   'lesson.committed': 'committed: readers see it',
   'lesson.open': 'written, not committed',

@@ -36,7 +36,7 @@ export const panelZhHans: Record<keyof typeof panelEn, Message> = {
   'lesson.logs': '各个 Broker 上的日志',
   'lesson.logs.none': '还没有主题。',
   'lesson.controller': 'Broker {broker} 是控制器：由它决定谁当领导者。',
-  'lesson.eligible': '它们也有资格当领导者：{brokers}。',
+  'lesson.eligible': 'Broker {brokers} 也有资格当领导者。',
   'lesson.readers': '由客户端 {clients} 读取。',
   'lesson.committed': '已提交：消费者读得到',
   'lesson.open': '已写入，尚未提交',

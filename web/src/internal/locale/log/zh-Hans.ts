@@ -8,7 +8,7 @@ export const logZhHans: Record<keyof typeof logEn, Message> = {
   'segments.sealed': '从位移 {offset} 开始：{size}，',
   'segments.active': '从位移 {offset} 开始：{size}，仍在增长。',
   'segments.deleted': '位移 {offset} 之前的消息已删除（日志起始位移）。它们占用的字节要等整段删除时才释放。',
-  'segments.unstable': '有事务尚未结束：只读已提交消息的读者看不到位移 {offset} 及之后的内容（LSO）。',
+  'segments.unstable': '有事务尚未结束：只读已提交消息的消费者看不到位移 {offset} 及之后的内容（LSO）。',
   'segments.compacted': '最近一次压实：{count} 段，{before} → {after}。每个键只留下最后一条消息。',
   'indexes.title': '最后一段的索引',
   'indexes.words':

@@ -85,5 +85,6 @@ export const messagesEn = {
   'pointer.words':
     'Records without typing: where your pointer, finger or keyboard focus is goes to the topic {topic}, at most {rate} times a second. What you type is never looked at, and nothing leaves this browser.',
   'pointer.stored': { one: '{count} record stored', other: '{count} records stored' },
+  'pointer.unconfirmed': '{unconfirmed} not confirmed',
   'pointer.dropped': '{dropped} left out to keep the rate',
 } as const;

@@ -32,7 +32,7 @@ export const messagesZhHans: Record<keyof typeof messagesEn, Message> = {
   'records.not-found': '读取的消息都不包含此文本。',
   'records.absent.deleted': '分区 {partition} 中位移 {offset} 的消息已删除：保留期已过，或有人下令删除。',
   'records.absent.compacted': '分区 {partition} 中位移 {offset} 的消息已不在。压实只保留每个键的最后一条消息。',
-  'records.absent.unread': '分区 {partition} 在位移 {offset} 没有已提交的消息。读者只能读到已提交的消息。',
+  'records.absent.unread': '分区 {partition} 在位移 {offset} 没有已提交的消息。消费者只能读到已提交的消息。',
   'records.leaderless': { other: '{count} 个分区暂无领导者副本：{partitions}。等有了再读取其中的消息。' },
   'records.text': '包含',
   'records.empty': '这里没有消息。',
@@ -75,5 +75,6 @@ export const messagesZhHans: Record<keyof typeof messagesEn, Message> = {
   'pointer.words':
     '不用打字就有消息：把指针、手指或键盘焦点的位置写入主题 {topic}，每秒最多 {rate} 条。绝不读取您输入的内容，也没有任何内容离开这个浏览器。',
   'pointer.stored': { other: '已存储 {count} 条消息' },
+  'pointer.unconfirmed': '{unconfirmed} 条未获确认',
   'pointer.dropped': '为控制速率略去 {dropped} 条',
 };

@@ -7,12 +7,15 @@ export const transactionsEn = {
   'transactions.stage.starting': 'takes the id',
   'transactions.stage.ready': 'ready',
   'transactions.stage.open': 'in a transaction',
+  'transactions.stage.committing': 'may have committed',
   'transactions.stage.broken': 'can only abort',
   'transactions.stage.fenced': 'fenced',
   'transactions.begin': 'Begin',
   'transactions.send': 'Send a record',
   'transactions.commit': 'Commit',
   'transactions.abort': 'Abort',
+  'transactions.committing':
+    'Nobody has answered, and the commit may still succeed. It cannot be aborted now: commit again to find out.',
   'transactions.broken': 'Something was refused, so the transaction can only be aborted.',
   'transactions.fenced':
     'Another producer has its transactional.id. This one is a zombie: it can write nothing any more.',

@@ -59,6 +59,8 @@ export class ClusterMap extends Screen {
   #asked: string | undefined;
   readonly #inquiry = new Inquiry(() => this.requestUpdate());
   #written = 0;
+  /** Where the last one went: its cell may be off the screen. */
+  #stored: { topic: string; partition: string } | undefined;
   readonly #unanswered = new Unanswered(
     () => this.session,
     () => this.requestUpdate(),
@@ -142,7 +144,7 @@ export class ClusterMap extends Screen {
         />
         <button class="primary small" id="write" aria-describedby="write-words">${text('cluster.write')}</button>
       </form>
-      <span class="quiet-words" id="write-words">${text('cluster.write.words')}</span>`;
+      <span class="quiet-words" id="write-words">${text('cluster.write.words')} ${this.#stored?.topic === selected ? html`<strong>${text('cluster.write.last', this.#stored)}</strong>` : nothing}</span>`;
   }
 
   readonly #known: Known = {
@@ -229,8 +231,10 @@ export class ClusterMap extends Screen {
     this.requestUpdate();
     const records = [{ key: null, value }];
     const answer = await this.#unanswered.produce(cluster, { topic, partition, records });
-    if ('failure' in answer) notices.failed(answer.failure, { obstacle: answer.obstacle });
-    else notices.speak({ key: 'notice.produced', of: { topic, partition: String(partition) } });
+    if ('failure' in answer) return notices.failed(answer.failure, { obstacle: answer.obstacle });
+    this.#stored = { topic, partition: String(partition) };
+    notices.speak({ key: 'notice.produced', of: this.#stored });
+    this.requestUpdate();
   }
 
   #actions(broker: BrokerStanding) {

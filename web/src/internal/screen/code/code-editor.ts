@@ -5,7 +5,7 @@ import type { Changing } from '../../changing.js';
 import type { Program } from '../../code/program.js';
 import { text } from '../../locale.js';
 import { keep, load } from '../../preferences.js';
-import { Part } from '../part.js';
+import { Part, showBelow } from '../part.js';
 import { EXAMPLES } from './examples.js';
 import { indent, newLine, write } from './writing.js';
 
@@ -63,13 +63,19 @@ export class CodeEditor extends Part {
         }}
       ></textarea>
       <div class="buttons">
-        <button type="button" class="primary" @click=${() => this.#run()}>${text('code.run')}</button>
+        <button type="button" class="primary above-effect" @click=${this.#onRun}>${text('code.run')}</button>
         ${isRunning ? html`<button type="button" @click=${() => this.#stop()}>${text('code.stop')}</button>` : nothing}
         <span role="status">${isRunning ? text('code.running') : ''}</span>
       </div>
       <p class="quiet-words" id="code-keys">${text('code.keys')}</p>
     `;
   }
+
+  /** Who runs it by keys stays with the text. */
+  #onRun = () => {
+    this.#run();
+    showBelow(this);
+  };
 
   #run(): void {
     this.program.run(this.#field.value);

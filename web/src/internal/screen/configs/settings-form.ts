@@ -5,7 +5,7 @@ import { failureOf, type Failure } from '../../failure.js';
 import { text, textIfKnown } from '../../locale.js';
 import type { ConfigEntry } from '../../../public/types.js';
 import type { Refuge } from '../focus.js';
-import { failureWords } from '../fragments.js';
+import { awaited, failureWords } from '../fragments.js';
 import { rolling } from '../rolling.js';
 import { guardComposition, Screen } from '../screen.js';
 
@@ -25,6 +25,8 @@ const REFUGE: Refuge = {
 export class SettingsForm extends Screen {
   protected override readonly refuge = REFUGE;
   #topic: string | undefined;
+  /** How many changes of configs the brokers had told of at the last load. */
+  #changes = 0;
   #entries: ConfigEntry[] = [];
   #failure: Failure | undefined;
   /** Why the entries are missing, or may be old. */
@@ -35,10 +37,13 @@ export class SettingsForm extends Screen {
 
   override willUpdate(): void {
     const topic = this.session.selectedTopic;
-    if (topic?.id === this.#topic) return;
-    this.#topic = topic?.id;
-    this.#entries = [];
-    this.#failure = this.#unloaded = undefined;
+    const { configChanges } = this.session.live.model;
+    if (topic?.id !== this.#topic) {
+      this.#topic = topic?.id;
+      this.#entries = [];
+      this.#failure = this.#unloaded = undefined;
+    } else if (configChanges === this.#changes) return;
+    this.#changes = configChanges;
     void this.#load();
   }
 
@@ -77,7 +82,7 @@ export class SettingsForm extends Screen {
                 : nothing
             }
           </form>
-          ${this.#trouble()}
+          ${this.#isBusy ? awaited() : this.#trouble()}
       </section>
     `;
   }
@@ -110,7 +115,7 @@ export class SettingsForm extends Screen {
         autocomplete="off"
         spellcheck="false"
         .value=${entry.value ?? ''}
-        ?readonly=${entry.readOnly || !this.session.canWrite}
+        ?readonly=${entry.readOnly || this.#isBusy || !this.session.canWrite}
         aria-describedby="${id}-words"
       />
       ${
@@ -138,6 +143,7 @@ export class SettingsForm extends Screen {
   async #save(edits: Record<string, string | null>): Promise<void> {
     const { cluster, selected } = this.session;
     if (!cluster || selected === undefined || this.#isBusy) return;
+    const topic = this.#topic;
     this.#isBusy = true;
     this.requestUpdate();
     try {
@@ -146,8 +152,9 @@ export class SettingsForm extends Screen {
       this.session.notices.say('notice.configured', { topic: selected });
       await this.#load();
     } catch (error) {
-      this.#failure = failureOf(error);
-      this.session.notices.speak({ failure: this.#failure });
+      const failure = failureOf(error);
+      if (topic === this.#topic) this.#failure = failure;
+      this.tellFailed(failure, topic);
     }
     this.#isBusy = false;
     this.requestUpdate();

@@ -9,7 +9,7 @@ import { text } from '../../locale.js';
 import { plainText } from '../../visible.js';
 import { confirm } from '../dialog.js';
 import type { Refuge } from '../focus.js';
-import { failureWords, shownText } from '../fragments.js';
+import { awaited, failureWords, shownText } from '../fragments.js';
 import { glossary } from '../glossary.js';
 import { rolling } from '../rolling.js';
 import { Screen } from '../screen.js';
@@ -52,7 +52,7 @@ export class GroupCard extends Screen {
         <p class="buttons">${this.#buttons()}</p>
         ${members > 0 && groups.length > 0 ? html`<p class="quiet-words">${text('groups.shown')}</p>` : nothing}
         ${failure ? html`<p class="failure" role="alert"><span aria-hidden="true">!</span> ${failureWords(failure)}</p>` : nothing}
-        ${this.#unseen()}
+        ${this.grouping.unanswered > 0 ? awaited() : nothing} ${this.#unseen()}
         ${groups.length === 0 ? this.#empty() : this.#groups(groups)}
         ${glossary(TERMS.map(term => [text(`term.${term}`), text(`term.${term}.words`)]))}
       </section>

@@ -30,6 +30,8 @@ export class Grouping extends Changing {
   /** What a group has read last, by the same. Those that nobody could tell of are left out. */
   last: ReadonlyMap<string, LastRead> = new Map();
   failure: Failure | undefined;
+  /** Changes that are not answered yet. */
+  unanswered = 0;
   /** Why what is shown may not be true any more: the last look failed, or is not answered. */
   unseen: Failure | 'late' | undefined;
   /** When a look last succeeded. */
@@ -117,16 +119,14 @@ export class Grouping extends Changing {
 
   /** For good, with what it has committed. It must have no members. */
   async delete({ id, coordinator }: Group): Promise<boolean> {
-    await this.#try(() => deleteGroup(this.cluster, id, coordinator));
-    return this.failure === undefined;
+    return this.#try(() => deleteGroup(this.cluster, id, coordinator));
   }
 
   /** Where a group without members goes on. True if it was kept. */
   async reset(groupId: string, steps: readonly Step[]): Promise<boolean> {
     const offsets = steps.map(({ topic, partition, after }) => ({ topic, partition, offset: after }));
     const admin = new this.cluster.client.Kafka({ clientId: 'page' }).admin();
-    await this.#try(() => admin.setOffsets({ groupId, offsets }));
-    return this.failure === undefined;
+    return this.#try(() => admin.setOffsets({ groupId, offsets }));
   }
 
   /** Partitions of all topics that the group reads or has read, read or not. */
@@ -180,11 +180,21 @@ export class Grouping extends Changing {
     return new Map(found.flat());
   }
 
-  async #try(what: () => Promise<unknown>): Promise<void> {
+  /** True if it was done. Others may be tried meanwhile, so `failure` does not tell. */
+  async #try(what: () => Promise<unknown>): Promise<boolean> {
     this.failure = undefined;
+    this.unanswered++;
     this.changed();
-    await what().catch((error: unknown) => this.#fail(error));
-    await this.look();
+    try {
+      await what();
+      return true;
+    } catch (error) {
+      this.#fail(error);
+      return false;
+    } finally {
+      this.unanswered--;
+      await this.look();
+    }
   }
 
   #fail(error: unknown): void {

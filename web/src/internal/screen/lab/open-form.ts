@@ -43,7 +43,7 @@ export class OpenForm extends LabScreen {
                 name="seed"
                 inputmode="numeric"
                 pattern="\\s*[0-9０-９]{1,20}\\s*"
-                required
+                placeholder="7"
                 autocomplete="off"
                 aria-describedby=${failure ? 'open-failure' : nothing}
               />
@@ -92,7 +92,7 @@ export class OpenForm extends LabScreen {
   #onSeed = (event: SubmitEvent) => {
     event.preventDefault();
     const field = (event.target as HTMLFormElement).elements.namedItem('seed') as HTMLInputElement;
-    const seed = field.value.normalize('NFKC').trim();
+    const seed = field.value.normalize('NFKC').trim() || field.placeholder;
     if (SEED.test(seed)) void this.lab.openSeed(seed, this.#brokers);
   };
 

@@ -70,9 +70,9 @@ function world(lab: LabSession) {
         <ottla-event-detail .lab=${lab}></ottla-event-detail>
       </div>
       <div class="column">
+        <ottla-break-form .lab=${lab}></ottla-break-form>
         <ottla-broker-table .lab=${lab}></ottla-broker-table>
         <ottla-visitor-table .lab=${lab}></ottla-visitor-table>
-        <ottla-break-form .lab=${lab}></ottla-break-form>
       </div>
     </div>
   `;

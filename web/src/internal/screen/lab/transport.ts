@@ -70,7 +70,7 @@ export class Transport extends LabScreen {
             <span class="visually-hidden">${text('transport.now')}</span>
             <output id="now">${moment(state.now)}</output>
             <span class="quiet-words" data-phase=${state.phase}>
-              ${state.violation ? text('transport.state.violated') : text(`phase.${state.phase}`)}
+              ${state.violation ? text('transport.state.violated') : this.isBeside && state.phase === 'faults' ? nothing : text(`phase.${state.phase}`)}
             </span>
           </p>
         </div>

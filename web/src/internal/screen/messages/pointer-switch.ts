@@ -13,7 +13,7 @@ export class PointerSwitch extends Screen {
   }
 
   override render() {
-    const { isOn, stored, dropped, failure } = this.session.movements;
+    const { isOn, stored, dropped, unconfirmed, failure } = this.session.movements;
     return html`
       <section class="card pointer" aria-labelledby="pointer-title" ?data-on=${isOn}>
         <header class="card-bar">
@@ -35,9 +35,10 @@ export class PointerSwitch extends Screen {
           ${text('pointer.words', { topic: POINTER_TOPIC, rate: RECORDS_PER_SECOND_MAX })}
         </p>
         ${
-          stored > 0 || isOn
+          stored + unconfirmed > 0 || isOn
             ? html`<p class="pointer-counts">
               <span>${text('pointer.stored', { count: stored })}</span>
+              ${unconfirmed > 0 ? html`<span>${text('pointer.unconfirmed', { unconfirmed: number(unconfirmed) })}</span>` : nothing}
               ${dropped > 0 ? html`<span class="quiet-words">${text('pointer.dropped', { dropped: number(dropped) })}</span>` : nothing}
             </p>`
             : nothing

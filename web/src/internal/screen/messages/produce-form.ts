@@ -24,11 +24,22 @@ export class ProduceForm extends Screen {
   #produced: Produced | undefined;
   /** The id of the topic that those two are about. */
   #sentTo: string | undefined;
+  /** The name of the one that the form was for when it was drawn last. */
+  #drawnFor: string | undefined;
   #isBusy = false;
   readonly #unanswered = new Unanswered(
     () => this.session,
     () => this.requestUpdate(),
   );
+
+  /** When a topic goes the next is selected, and what is typed here would go there without a word. */
+  override willUpdate(): void {
+    const { live, notices, selectedTopic } = this.session;
+    const topic = this.#drawnFor;
+    this.#drawnFor = selectedTopic?.name;
+    if (selectedTopic && topic !== undefined && !live.topics.some(({ name }) => name === topic))
+      notices.say('notice.no-topic', { topic });
+  }
 
   override render() {
     const topic = this.session.selectedTopic;
@@ -40,7 +51,7 @@ export class ProduceForm extends Screen {
       </section>`;
     return html`
       <section class="card produce" aria-labelledby="produce-title">
-        <header class="card-bar"><h3 id="produce-title">${text('produce.title')}</h3></header>
+        <header class="card-bar"><h3 id="produce-title">${text('produce.title')}</h3> <code>${topic.name}</code></header>
         ${this.#again()}
         <form @submit=${this.#onSubmit} @keydown=${this.#onKey}>
           ${this.#routing(topic)} ${this.#content()} ${this.#headerRows()}
@@ -247,7 +258,7 @@ export class ProduceForm extends Screen {
     const { notices } = this.session;
     if ('failure' in answer) {
       this.#failure = answer;
-      notices.speak({ failure: answer.failure });
+      this.tellFailed(answer.failure, this.#sentTo, { obstacle: answer.obstacle });
     } else {
       this.#produced = answer;
       notices.speak({ key: 'notice.produced', of: { topic: request.topic, partition: String(request.partition) } });

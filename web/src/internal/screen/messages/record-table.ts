@@ -19,7 +19,7 @@ import {
 import type { Topic } from '../../../public/types.js';
 import { content, failureWords, shownText } from '../fragments.js';
 import { rolling } from '../rolling.js';
-import { guardComposition, Screen } from '../screen.js';
+import { guardComposition, Screen, showBelow } from '../screen.js';
 import { HEADERS_IN_CELL_MAX, moreHeaders } from './headers.js';
 import { leaderless, leadership } from './leaders.js';
 import { Rows } from './rows.js';
@@ -233,7 +233,7 @@ export class RecordTable extends Screen {
       role="row"
       tabindex=${isFocusable ? '0' : '-1'}
       aria-selected=${isSelected ? 'true' : 'false'}
-      @click=${() => this.session.inspect(read)}
+      @click=${() => this.#open(read)}
     >
       <td role="gridcell" class="figure" data-name=${text('record.partition')}>${partition}</td>
       <td role="gridcell" class="figure" data-name=${text('record.offset')}>${number(record.offset)}</td>
@@ -273,6 +273,11 @@ export class RecordTable extends Screen {
     if (found) return this.#goTo(found);
     this.#absence = absence(this.#topic, place);
     this.session.inspect(undefined);
+  }
+
+  #open(read: ReadRecord): void {
+    this.session.inspect(read);
+    requestAnimationFrame(() => showBelow(this.parentElement));
   }
 
   #goTo(read: ReadRecord): void {

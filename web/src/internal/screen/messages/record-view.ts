@@ -31,7 +31,7 @@ export class RecordView extends Screen {
     if (!inspected) return nothing;
     const { record, partition } = inspected;
     return html`<section class="card record" aria-labelledby="record-title">
-      <header class="card-bar">
+      <header class="card-bar above-effect">
         <h3 id="record-title">${text('record.title', { partition, offset: number(record.offset) })}</h3>
         <p class="quiet-words">${text('record.dated', { time: clock(record.timestamp) })}</p>
       </header>

@@ -8,7 +8,7 @@ import { text } from '../../locale.js';
 import { KNOBS, type Knob, type Producing } from './producing.js';
 import { queuesOf, type Queue } from './queues.js';
 import { failureWords } from '../fragments.js';
-import { guardComposition, Screen } from '../screen.js';
+import { guardComposition, Screen, showBelow } from '../screen.js';
 
 const RECORDS_MAX = 100_000;
 
@@ -56,7 +56,7 @@ export class ProducerCard extends Screen {
           <span>${text('producer.records')}</span>
           <input name="records" type="number" inputmode="numeric" min="1" max=${RECORDS_MAX} value="100" required />
         </label>
-        <button class="primary naming">${text('producer.send', { topic })}</button>
+        <button class="primary naming above-effect">${text('producer.send', { topic })}</button>
       </fieldset>
       ${failure ? html`<p class="failure" role="alert"><span aria-hidden="true">!</span> ${failureWords(failure)}</p>` : nothing}
     </form>`;
@@ -167,5 +167,6 @@ export class ProducerCard extends Screen {
     const knobs = Object.fromEntries(Object.keys(KNOBS).map(name => [name, String(form.get(name))]));
     const load = { topic, records: Number(form.get('records')), hasKeys: form.get('keys') === 'ten' };
     void this.producing.send(load, knobs as Record<Knob, string>);
+    showBelow(this);
   };
 }

@@ -78,9 +78,9 @@ export class RequestList extends Screen {
         <thead>
           <tr>
             <th scope="col">${text('requests.request')}</th>
-            ${TIMED.map(stage => html`<th scope="col" class="figure">${text(`stage.${stage}`)}</th>`)}
-            <th scope="col" class="figure">${text('requests.total')}</th>
             <th scope="col">${text('requests.outcome')}</th>
+            <th scope="col" class="figure">${text('requests.total')}</th>
+            ${TIMED.map(stage => html`<th scope="col" class="figure">${text(`stage.${stage}`)}</th>`)}
           </tr>
         </thead>
         <tbody>
@@ -95,13 +95,13 @@ export class RequestList extends Screen {
     const at = request.sent === undefined ? request.path.at(-1)?.stage : undefined;
     return html`<tr>
       <th scope="row"><code>${apiName(request.apiKey)}</code> <span class="quiet-words">v${request.apiVersion}${this.#whose(' · ', request.broker)}</span> ${this.#whyButton(request)}</th>
+      <td>${outcome(request)}</td>
+      <td class="figure">${request.sent === undefined ? '' : duration(request.sent - request.received, clockStep())}</td>
       ${TIMED.map(stage => {
         const time = times[stage];
         const words = time === undefined ? (stage === at ? text('requests.here') : '–') : duration(time, clockStep());
         return html`<td class="figure" ?data-here=${stage === at}>${words}</td>`;
       })}
-      <td class="figure">${request.sent === undefined ? '' : duration(request.sent - request.received, clockStep())}</td>
-      <td>${outcome(request)}</td>
     </tr>`;
   }
 

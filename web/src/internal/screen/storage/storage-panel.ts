@@ -34,6 +34,7 @@ export class StoragePanel extends Screen {
 
   override render() {
     const durability = this.session.canWrite ? this.session.live.status?.durability : undefined;
+    const isBusy = this.session.job !== undefined;
     return html`
       <section class="card storage" aria-labelledby="screen-title">
         ${this.#facts()} ${this.#job()}
@@ -43,10 +44,10 @@ export class StoragePanel extends Screen {
               ? html`<button class="small" @click=${this.#persist}>${text('storage.persist')}</button>`
               : nothing
           }
-          <button class="small" ?disabled=${this.session.job !== undefined} @click=${this.#export}>
+          <button class="small" ?disabled=${isBusy} @click=${this.#export}>
             ${text('storage.export')}
           </button>
-          <button class="small" ?disabled=${this.session.job !== undefined || !this.session.canWrite} @click=${this.#pick}>
+          <button class="small" ?disabled=${isBusy || !this.session.canWrite} @click=${this.#pick}>
             ${text('storage.import')}
           </button>
           <input type="file" id="import-file" accept=".tar,application/x-tar" hidden @change=${this.#onFile} />
@@ -54,8 +55,8 @@ export class StoragePanel extends Screen {
         ${
           this.session.canWrite
             ? html`<p class="buttons">
-              <button class="small danger" @click=${this.#reset}>${text('storage.reset')}</button>
-              <button class="small danger" @click=${() => deleteCluster(this, this.session)}>${text('storage.delete')}</button>
+              <button class="small danger" ?disabled=${isBusy} @click=${this.#reset}>${text('storage.reset')}</button>
+              <button class="small danger" ?disabled=${isBusy} @click=${() => deleteCluster(this, this.session)}>${text('storage.delete')}</button>
             </p>`
             : nothing
         }

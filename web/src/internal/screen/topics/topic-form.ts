@@ -3,7 +3,7 @@
 import { html, nothing } from 'lit';
 import { failureOf, type Failure } from '../../failure.js';
 import { text } from '../../locale.js';
-import { failureWords } from '../fragments.js';
+import { awaited, failureWords } from '../fragments.js';
 import { guardComposition, Screen } from '../screen.js';
 
 export class TopicForm extends Screen {
@@ -52,6 +52,7 @@ export class TopicForm extends Screen {
           </label>
         </details>
         <p class="buttons"><button class="primary" ?disabled=${this.#isBusy}>${text('create.button')}</button></p>
+        ${this.#isBusy ? awaited() : nothing}
         ${
           this.#failure
             ? html`<p class="failure" id="create-failure"><span aria-hidden="true">!</span> ${failureWords(this.#failure)}</p>`
@@ -78,15 +79,17 @@ export class TopicForm extends Screen {
     this.#update({ isBusy: true });
     try {
       await cluster.createTopic(topic);
+      // Who has gone on to another screen may be writing to the topic that is selected there.
+      const isAwaited = this.isConnected;
       form.reset();
       this.#update({});
       this.session.notices.say('notice.created', { topic: name });
       await this.session.live.lookAtTopics();
-      this.session.select(name);
+      if (isAwaited) this.session.select(name);
     } catch (error) {
       const failure = failureOf(error);
       this.#update({ failure });
-      this.session.notices.speak({ failure });
+      this.tellFailed(failure);
     }
   };
 

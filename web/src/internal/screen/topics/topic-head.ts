@@ -10,7 +10,7 @@ import { text } from '../../locale.js';
 import type { Partition, Topic } from '../../../public/types.js';
 import { confirm } from '../dialog.js';
 import type { Refuge } from '../focus.js';
-import { failureWords } from '../fragments.js';
+import { awaited, failureWords } from '../fragments.js';
 import { guardComposition, Screen } from '../screen.js';
 import { addressOf } from '../screens.js';
 
@@ -20,17 +20,20 @@ const REFUGE: Refuge = {
   preventScroll: true,
 };
 
+type Waiting = 'home.waiting' | 'topic.deleting';
+
 export class TopicHead extends Screen {
   protected override readonly refuge = REFUGE;
   /** With the id of its topic: another may be selected by the time it comes. */
   #failed: { id: string; failure: Failure } | undefined;
-  /** The id of the one that is being deleted, which on full storage takes many seconds. */
-  #deleting: string | undefined;
+  /** By the ids of their topics: changes that are not answered yet. On full storage a deletion takes many seconds. */
+  readonly #awaited = new Map<string, Waiting>();
 
   override render() {
     const topic = this.session.selectedTopic;
     if (!topic) return nothing;
     const failure = this.#failed?.id === topic.id ? this.#failed.failure : undefined;
+    const waiting = this.#awaited.get(topic.id);
     return html`
       <section class="card topic-head" aria-labelledby="topic-title">
         <header class="card-bar">
@@ -61,7 +64,7 @@ export class TopicHead extends Screen {
         </div>
         ${failure ? html`<p class="failure" role="alert"><span aria-hidden="true">!</span> ${failureWords(failure)}</p>` : nothing}
         ${this.session.canWrite ? keyed(topic.id, this.#changes(topic)) : nothing}
-        ${this.#deleting === topic.id ? html`<label>${text('topic.deleting')} <progress></progress></label>` : nothing}
+        ${waiting ? awaited(text(waiting)) : nothing}
       </section>
     `;
   }
@@ -96,14 +99,14 @@ export class TopicHead extends Screen {
         <span>${text('topic.partitions')}</span>
         <input name="count" type="number" inputmode="numeric" min=${length + 1} .value=${String(length + 1)} required />
       </label>
-      <button>${text('topic.partitions.add')}</button>
+      <button @click=${once}>${text('topic.partitions.add')}</button>
     </form>`;
   }
 
   #add(event: SubmitEvent, { id, name }: Topic): Promise<void> {
     event.preventDefault();
     const count = Number(new FormData(event.target as HTMLFormElement).get('count'));
-    return this.#try(id, async () => {
+    return this.#try(id, 'home.waiting', async () => {
       await addPartitions(this.session.cluster!, name, count);
       this.session.notices.say('notice.partitions', { topic: name, count: String(count) });
     });
@@ -114,7 +117,7 @@ export class TopicHead extends Screen {
     const form = new FormData(event.target as HTMLFormElement);
     const partition = Number(form.get('partition'));
     const replicas = String(form.get('replicas')).split(',').map(Number);
-    return this.#try(id, async () => {
+    return this.#try(id, 'home.waiting', async () => {
       await moveReplicas(this.session.cluster!, name, partition, replicas);
       this.session.notices.say('notice.moving', { partition: `${name}-${partition}`, brokers: replicas.join(', ') });
     });
@@ -127,25 +130,31 @@ export class TopicHead extends Screen {
       yes: text('topic.delete'),
     });
     if (!isSure) return;
-    this.#deleting = topic.id;
-    this.requestUpdate();
-    await this.#try(topic.id, async () => {
-      await this.session.cluster?.deleteTopic(topic.name).finally(() => (this.#deleting = undefined));
+    await this.#try(topic.id, 'topic.deleting', async () => {
+      await this.session.cluster?.deleteTopic(topic.name);
       this.session.notices.say('notice.deleted', { topic: topic.name });
     });
   }
 
-  async #try(id: string, what: () => Promise<void>): Promise<void> {
+  async #try(id: string, waiting: Waiting, what: () => Promise<void>): Promise<void> {
     this.#failed = undefined;
+    this.#awaited.set(id, waiting);
+    this.requestUpdate();
     try {
       await what();
       await this.session.live.lookAtTopics();
     } catch (error) {
       this.#failed = { id, failure: failureOf(error) };
-      this.session.notices.speak({ failure: this.#failed.failure });
+      this.tellFailed(this.#failed.failure, id);
     }
+    if (this.#awaited.get(id) === waiting) this.#awaited.delete(id);
     this.requestUpdate();
   }
+}
+
+/** The second half of a double click would find the next count filled in, and no partition can be taken back. */
+function once(click: MouseEvent): void {
+  if (click.detail > 1) click.preventDefault();
 }
 
 function row(partition: Partition) {

@@ -29,6 +29,7 @@ export const ACTS: Record<Writer['stage'], readonly Act[]> = {
   starting: ['init'],
   ready: ['begin'],
   open: ['send', 'commit', 'abort'],
+  committing: ['commit'],
   broken: ['abort'],
   fenced: [],
 };
@@ -36,8 +37,8 @@ export const ACTS: Record<Writer['stage'], readonly Act[]> = {
 export interface Writer {
   name: string;
   producer: Producer;
-  /** 'broken': its transaction can only be aborted. */
-  stage: 'starting' | 'ready' | 'open' | 'broken' | 'fenced';
+  /** 'committing': a commit has timed out, and can only be repeated. 'broken': its transaction can only be aborted. */
+  stage: 'starting' | 'ready' | 'open' | 'committing' | 'broken' | 'fenced';
   sent: number;
   /** What the Java client would have thrown last. */
   exception?: string;
@@ -48,6 +49,8 @@ export class Transacting extends Changing {
   entries: readonly Entry[] = [];
   partition: Partition | undefined;
   failure: Failure | undefined;
+  /** Whose act is not answered yet. */
+  waiting: Writer | undefined;
   readonly seen: Record<Level, Set<bigint>> = { read_uncommitted: new Set(), read_committed: new Set() };
   #topic: Topic | undefined;
   #started = 0;
@@ -79,6 +82,8 @@ export class Transacting extends Changing {
     return (this.#acting = this.#acting.then(async () => {
       if (!ACTS[writer.stage].includes(what)) return;
       delete writer.exception;
+      this.waiting = writer;
+      this.changed();
       try {
         if (what === 'send') await this.#send(writer);
         else await this.#step(writer, what);
@@ -86,8 +91,10 @@ export class Transacting extends Changing {
         const { code } = failureOf(error);
         writer.exception = (error as { exception?: string }).exception ?? code;
         if (FENCING.includes(code)) writer.stage = 'fenced';
-        else if (writer.stage === 'open') writer.stage = 'broken';
+        else if (what === 'commit' && writer.exception === 'TimeoutException') writer.stage = 'committing';
+        else if (writer.stage === 'open' || writer.stage === 'committing') writer.stage = 'broken';
       }
+      this.waiting = undefined;
       this.changed();
     }));
   }

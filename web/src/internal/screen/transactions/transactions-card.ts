@@ -4,7 +4,7 @@ import { html, nothing } from 'lit';
 import type { Changing } from '../../changing.js';
 import { number } from '../../format.js';
 import { text } from '../../locale.js';
-import { content, failureWords } from '../fragments.js';
+import { awaited, content, failureWords } from '../fragments.js';
 import { Screen } from '../screen.js';
 import type { Entry } from './log-tail.js';
 import { ACTS, LEVELS, TRANSACTIONAL_ID, type Level, type Transacting, type Writer } from './transacting.js';
@@ -67,11 +67,12 @@ export class TransactionsCard extends Screen {
 
   #writer(writer: Writer) {
     const { name, stage, exception } = writer;
+    const isTroubled = stage === 'fenced' || stage === 'broken' || stage === 'committing';
     const isLast = writer === this.transacting.writers.at(-1);
     return html`<li class="writer" data-producer=${name} data-stage=${stage}>
       <h4>
         ${text('transactions.producer', { name })}
-        <span class="badge ${stage === 'fenced' || stage === 'broken' ? 'out' : ''}">${text(`transactions.stage.${stage}`)}</span>
+        <span class="badge ${isTroubled ? 'out' : ''}">${text(`transactions.stage.${stage}`)}</span>
       </h4>
       ${
         stage === 'fenced'
@@ -85,9 +86,10 @@ export class TransactionsCard extends Screen {
             )}
           </p>`
       }
+      ${writer === this.transacting.waiting ? awaited() : nothing}
       <div role="status">
         ${exception ? html`<p class="failure"><span aria-hidden="true">✕</span> <code>${exception}</code></p>` : nothing}
-        ${stage === 'fenced' || stage === 'broken' ? html`<p>${text(`transactions.${stage}`)}</p>` : nothing}
+        ${isTroubled ? html`<p>${text(`transactions.${stage}`)}</p>` : nothing}
       </div>
       ${!isLast && stage !== 'fenced' ? html`<p class="quiet-words">${text('transactions.zombie')}</p>` : nothing}
     </li>`;
