@@ -45,7 +45,7 @@ pub type TransactionalId = Arc<str>;
 pub type NamedPartition = (Arc<str>, PartitionIndex);
 type Decision = decider::Decision<TransactionRecord, Due>;
 
-/// How many transactional ids one coordinator keeps. One more is refused with POLICY_VIOLATION.
+/// How many transactional ids one coordinator keeps. One more takes the place of an idle one: Flink has new ones for each checkpoint.
 const IDS_MAX: usize = 10_000;
 
 /// What waits for a decision to be committed.

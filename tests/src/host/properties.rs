@@ -40,10 +40,13 @@ const COARSE: [(&str, &str, i64); 4] = [
 ];
 
 /// Kafka's names that tests commonly set, and that change nothing here which a client could see (decision 18).
-const INERT: [&str; 16] = [
+const INERT: [&str; 19] = [
+    "allow.everyone.if.no.acl.found",
     "background.threads",
+    "controller.listener.names",
     "controller.socket.timeout.ms",
     "group.coordinator.append.linger.ms",
+    "inter.broker.listener.name",
     "log.cleaner.threads",
     "log.flush.interval.ms",
     "log.index.interval.bytes",
@@ -63,11 +66,15 @@ const INERT: [&str; 16] = [
 const ALWAYS: [&str; 2] = ["controlled.shutdown.enable", "log.cleaner.enable"];
 
 /// What the host is told in another way, and how.
-const OTHERWISE: [(&str, &str); 5] = [
+const OTHERWISE: [(&str, &str); 9] = [
+    ("broker.id", "brokers are numbered from 1"),
+    ("node.id", "brokers are numbered from 1"),
+    ("listener.security.protocol.map", "it speaks PLAINTEXT only"),
     ("listeners", "it listens on 127.0.0.1, where --port says"),
     ("log.dir", "records are kept where --data says"),
     ("log.dirs", "records are kept where --data says"),
     ("controller.quorum.voters", "the quorum is as --brokers and --controllers say"),
+    ("zookeeper.connect", "the quorum is as --brokers and --controllers say"),
     ("process.roles", "the quorum is as --brokers and --controllers say"),
 ];
 

@@ -18,7 +18,8 @@
 //! - A producer that names an earlier epoch when the epochs are used up is answered as ever; Kafka says UNKNOWN_SERVER_ERROR.
 //! - With too few in-sync replicas of `__transaction_state` the new epoch is written all the same, and counts once more are back,
 //!   though the request has failed; Kafka writes nothing then.
-//! - One coordinator keeps 10,000 transactional ids: the next is POLICY_VIOLATION.
+//! - One coordinator keeps 10,000 transactional ids. For the next, the one that is idle for longest expires early; where all are in a
+//!   transaction it is POLICY_VIOLATION.
 
 use std::sync::Arc;
 

@@ -17,17 +17,25 @@ impl TransactionCoordinator {
 
     pub(super) fn expire(&mut self, now: Now) {
         let expiration = time::long_millis(self.options.expiration);
-        let is_expired = |known: &Transaction| {
-            let is_idle = matches!(known.status, Status::Empty | Status::CompleteCommit | Status::CompleteAbort);
-            is_idle && known.updated.0.saturating_add(expiration) <= now.wall.0
-        };
+        let is_expired =
+            |known: &Transaction| is_idle(known) && known.updated.0.saturating_add(expiration) <= now.wall.0;
         for (id, _) in self.select(is_expired) {
             self.decide(&id, None, None);
         }
+    }
+
+    /// The one that would expire first.
+    pub(super) fn longest_idle(&self) -> Option<TransactionalId> {
+        let idle = self.decided().iter().filter(|(_, known)| is_idle(known));
+        idle.min_by_key(|(_, known)| known.updated.0).map(|(id, _)| Arc::clone(id))
     }
 
     fn select(&self, is_it: impl Fn(&Transaction) -> bool) -> Vec<(TransactionalId, Transaction)> {
         let found = self.decided().iter().filter(|(_, known)| is_it(known));
         found.map(|(id, known)| (Arc::clone(id), known.clone())).collect()
     }
+}
+
+fn is_idle(known: &Transaction) -> bool {
+    matches!(known.status, Status::Empty | Status::CompleteCommit | Status::CompleteAbort)
 }

@@ -36,9 +36,10 @@ impl TransactionCoordinator {
         if timeout_ms <= 0 || timeout_ms as u128 > self.options.timeout_max.as_millis() {
             return Err(ErrorCode::InvalidTransactionTimeout);
         }
+        let needs_room = self.decided().len() >= IDS_MAX && self.decided().get(id).is_none();
+        let displaced = needs_room.then(|| self.longest_idle().ok_or(ErrorCode::PolicyViolation)).transpose()?;
         let known = match self.decided().get(id) {
             Some(known) => known.clone(),
-            None if self.decided().len() >= IDS_MAX => return Err(ErrorCode::PolicyViolation),
             None => Transaction::new(next_producer_id()?),
         };
         // Before anybody is fenced: the producer may have been given another id, which is known here once the markers are there.
@@ -66,6 +67,9 @@ impl TransactionCoordinator {
             updated: now.wall,
             ..next
         };
+        if let Some(displaced) = displaced {
+            self.decide(&displaced, None, None);
+        }
         self.decide(id, Some(value), Some(request));
         Ok(given)
     }

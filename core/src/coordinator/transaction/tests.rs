@@ -405,3 +405,24 @@ fn a_request_that_adds_to_one_transaction_twice_loses_no_partition() {
     bench.commit();
     assert!(bench.coordinator.committed().get("pay").unwrap().partitions.contains(&("a".into(), 0)));
 }
+
+#[test]
+fn one_id_too_many_takes_the_place_of_the_longest_idle_and_of_none_in_a_transaction() {
+    let mut first = Bench::new();
+    let me = first.init(None).unwrap();
+    first.add(me, "a").unwrap();
+    // The higher its number, the longer ago.
+    let full = |idle: &[usize]| {
+        let record = |number: usize| {
+            let like = first.log[usize::from(!idle.contains(&number))].value.clone().unwrap();
+            let value = Some(Transaction { updated: Timestamp(1_000_000 - number as i64), ..like });
+            TransactionRecord { id: number.to_string().into(), value }
+        };
+        Bench::open((0..IDS_MAX).map(record).collect(), 6)
+    };
+    assert_eq!(full(&[]).init(None), Err(ErrorCode::PolicyViolation));
+    let mut bench = full(&[3, 7]);
+    assert_eq!([bench.init(None), bench.init(None)], [Ok((601, 0)), Ok((601, 1))]);
+    let kept = bench.coordinator.committed();
+    assert_eq!((kept.len(), kept.get("3").is_some(), kept.get("7").is_some()), (IDS_MAX, true, false));
+}
