@@ -274,6 +274,10 @@ export class FakeCluster implements RunningCluster {
     this.change({ state: 'online' });
   }
 
+  kill(): void {
+    this.end({ reason: 'killed' });
+  }
+
   async stop(): Promise<void> {
     this.end({ reason: 'stopped' });
   }

@@ -6,7 +6,7 @@
 import type { Cluster } from '../public/cluster.js';
 import type { ClusterOptions, ImportOptions } from '../public/types.js';
 
-export type RunningCluster = Omit<Cluster, 'deleteRecords' | 'bootstrap' | 'kill' | typeof Symbol.asyncDispose>;
+export type RunningCluster = Omit<Cluster, 'deleteRecords' | 'bootstrap' | typeof Symbol.asyncDispose>;
 
 export interface ClusterDoor {
   start(options?: ClusterOptions): Promise<RunningCluster>;

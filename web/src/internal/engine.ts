@@ -38,6 +38,8 @@ export class Engine {
   readonly #waiting = new Map<number, Waiting>();
   /** The Workers that it asked for, by its numbers for them. */
   readonly #launched = new Map<number, Engine>();
+  /** They start in turn: of those that start side by side, WebKit lets only the first ask the service worker. */
+  #lastStarted: Promise<Engine | undefined> = Promise.resolve(undefined);
   #compiled: unknown;
   #next = 1;
   #end!: (ended: Ended) => void;
@@ -146,7 +148,10 @@ export class Engine {
   }
 
   async #launch(number: number): Promise<void> {
-    const engine = this.url === undefined ? undefined : await Engine.inWorker(this.url, 'ottla broker');
+    const start = () =>
+      this.url === undefined || this.#hasEnded ? undefined : Engine.inWorker(this.url, 'ottla broker');
+    this.#lastStarted = this.#lastStarted.then(start);
+    const engine = await this.#lastStarted;
     const isLoaded = await engine?.load('live', this.#compiled).then(
       () => true,
       () => false,

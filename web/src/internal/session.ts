@@ -60,6 +60,8 @@ export class Session extends Changing {
   /** Raised at each start and each deliberate end, so that what an older cluster still says is not believed. */
   #turn = 0;
   #hasRestarted = false;
+  /** Of the latest start. */
+  #starting: AbortController | undefined;
   /** With the name of the cluster that ran last: whoever has opened a copy stays with that until it is deleted. */
   #options: ClusterOptions;
   /** The selected topic was made just now, and no list has it yet. */
@@ -106,7 +108,23 @@ export class Session extends Changing {
   }
 
   async start(open: ClusterOptions['open'] = 'exclusive'): Promise<void> {
-    await this.#begin(onRecovery => this.door.start({ ...this.#options, open, onRecovery }));
+    this.#starting = new AbortController();
+    const [own, given] = [this.#starting.signal, this.options.signal];
+    const signal = given ? AbortSignal.any([own, given]) : own;
+    await this.#begin(onRecovery => this.door.start({ ...this.#options, open, onRecovery, signal }));
+  }
+
+  /** Gives up the cluster's lock at once, as a tab does that is closed. True if it had one, and is to `start` again. */
+  letGo(): boolean {
+    const isStarting = this.life.at === 'starting' && this.#starting !== undefined;
+    if (this.options.storage === 'memory' || this.job?.kind === 'import' || !(isStarting || this.canWrite))
+      return false;
+    this.#turn++;
+    this.#starting?.abort();
+    this.cluster?.kill();
+    this.#leave();
+    this.#enter({ at: 'starting', done: 0, total: 0 });
+    return true;
   }
 
   /** One of `copies`. */
@@ -274,9 +292,7 @@ export class Session extends Changing {
 
   #onClosed(turn: number, cluster: RunningCluster, ended: Ended): void {
     if (turn !== this.#turn) return;
-    this.movements.stop();
-    this.#wanted = this.selected === undefined ? undefined : { topic: this.selected, record: this.sought };
-    this.live.leave();
+    this.#leave();
     if (ended.reason === 'panicked' && !this.#hasRestarted) {
       this.#hasRestarted = true;
       this.notices.crashed(ended);
@@ -288,6 +304,14 @@ export class Session extends Changing {
     this.#enter({ at: 'ended', ended });
     // One whose storage is gone still holds its lock, which the next start needs.
     if (ended.reason === 'gone') void cluster.stop();
+  }
+
+  /** The next cluster goes on with the topic and the record of this one. */
+  #leave(): void {
+    const { topic, record } = this;
+    this.movements.stop();
+    this.#wanted = topic === undefined ? undefined : { topic, record };
+    this.live.leave();
   }
 
   async #end(): Promise<void> {

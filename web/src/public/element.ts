@@ -76,6 +76,10 @@ export class OttlaPlayground extends LitElement {
     watchTheme(() => this.#reflect());
     const session = new Session(door, options);
     session.watch(() => this.#onSessionChanged());
+    // WebKit keeps a page for the way back with all its locks, and whoever came anew would be told of "another tab".
+    addEventListener('pagehide', ({ persisted }) => {
+      if (persisted && session.letGo()) addEventListener('pageshow', () => void session.start(), { once: true });
+    });
     if (lab) session.firstLesson = '#lesson/1';
     this.#session = session;
     this.#labDoor = lab;

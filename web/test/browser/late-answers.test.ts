@@ -88,6 +88,16 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
     await tab.has('.storage .danger:enabled');
   });
 
+  test('a page that is kept for the way back holds no lock, and goes on where it was', async () => {
+    const tell = (what: string) => tab.look(`dispatchEvent(new PageTransitionEvent(of, { persisted: true }))`, what);
+    await tab.show('messages');
+    // The second time it has only begun to start.
+    for (const what of ['pagehide', 'pageshow', 'pagehide']) await tell(what);
+    await tab.until('no lock', `return (await navigator.locks.query()).held.length === 0`);
+    await tell('pageshow');
+    await tab.has('.produce header code', 'u');
+  });
+
   test('a group is not left out because its coordinator has died', async () => {
     const found = await tab.look(`
       const admin = new ottla.cluster.client.Kafka().admin();

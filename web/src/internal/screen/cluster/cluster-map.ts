@@ -137,6 +137,8 @@ export class ClusterMap extends Screen {
         <input
           name="value"
           autocomplete="off"
+          autocapitalize="off"
+          autocorrect="off"
           spellcheck="false"
           dir="auto"
           aria-label=${text('cluster.write.value')}

@@ -113,6 +113,8 @@ export class SettingsForm extends Screen {
         id=${id}
         name=${entry.name}
         autocomplete="off"
+        autocapitalize="off"
+        autocorrect="off"
         spellcheck="false"
         .value=${entry.value ?? ''}
         ?readonly=${entry.readOnly || this.#isBusy || !this.session.canWrite}

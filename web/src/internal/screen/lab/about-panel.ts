@@ -83,12 +83,12 @@ export class AboutPanel extends LabScreen {
   };
 
   #copy = async () => {
-    const hash = await this.lab.link();
+    const making = this.lab.link();
+    const isCopied = await copy(making.then(hash => (hash === undefined ? Promise.reject() : linkTo(hash))));
+    const hash = await making;
     if (hash === undefined) return;
-    const link = `${location.href.replace(/#.*$/s, '')}${hash}`;
-    try {
-      await navigator.clipboard.writeText(link);
-    } catch {
+    const link = linkTo(hash);
+    if (!isCopied) {
       this.lab.moveTo(hash);
       return this.lab.notices.say('notice.lab-link-shown');
     }
@@ -105,6 +105,19 @@ export class AboutPanel extends LabScreen {
     field.value = this.lab.text ?? '';
     field.focus();
   };
+}
+
+const linkTo = (hash: string) => `${location.href.replace(/#.*$/s, '')}${hash}`;
+
+/** Asks before the text is there: WebKit allows it only within the click. False if the browser refuses, or no text comes. */
+async function copy(coming: Promise<string>): Promise<boolean> {
+  const type = 'text/plain';
+  const blob = coming.then(words => new Blob([words], { type }));
+  const write = async () => navigator.clipboard.write([new ClipboardItem({ [type]: blob })]);
+  return Promise.all([blob, write()]).then(
+    () => true,
+    () => false,
+  );
 }
 
 function fact(name: string, value: unknown) {

@@ -145,6 +145,8 @@ export class ProduceForm extends Screen {
         rows=${rows}
         dir="auto"
         autocomplete="off"
+        autocapitalize="off"
+        autocorrect="off"
         spellcheck="false"
         placeholder=${isNull ? 'null' : nothing}
         @input=${onInput}
@@ -159,8 +161,8 @@ export class ProduceForm extends Screen {
         { length: this.#headers },
         (_, index) =>
           html`<div class="row">
-            <input name="header-name" aria-label=${text('produce.header.name', { number: index + 1 })} autocomplete="off" />
-            <input name="header-value" aria-label=${text('produce.header.value', { number: index + 1 })} autocomplete="off" />
+            <input name="header-name" aria-label=${text('produce.header.name', { number: index + 1 })} autocomplete="off" autocapitalize="off" autocorrect="off" />
+            <input name="header-value" aria-label=${text('produce.header.value', { number: index + 1 })} autocomplete="off" autocapitalize="off" autocorrect="off" />
           </div>`,
       )}
       <p class="buttons">

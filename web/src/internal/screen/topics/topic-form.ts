@@ -24,6 +24,7 @@ export class TopicForm extends Screen {
             maxlength="249"
             autocomplete="off"
             autocapitalize="off"
+            autocorrect="off"
             spellcheck="false"
             aria-describedby=${this.#failure ? 'create-failure' : nothing}
             aria-invalid=${this.#failure ? 'true' : nothing}
@@ -48,7 +49,7 @@ export class TopicForm extends Screen {
           <summary>${text('create.configs')}</summary>
           <label>
             <span>${text('create.configs.words')}</span>
-            <textarea name="configs" rows="3" spellcheck="false" placeholder="cleanup.policy=compact"></textarea>
+            <textarea name="configs" rows="3" autocapitalize="off" autocorrect="off" spellcheck="false" placeholder="cleanup.policy=compact"></textarea>
           </label>
         </details>
         <p class="buttons"><button class="primary" ?disabled=${this.#isBusy}>${text('create.button')}</button></p>
