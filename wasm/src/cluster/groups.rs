@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use futures::FutureExt;
 use gloo_timers::future::sleep;
 use ottla_core::{
     client::{
@@ -18,18 +19,18 @@ use ottla_js::error::Refusal;
 use super::{Cluster, Told};
 use crate::convert::{self, GroupView};
 
-/// A coordinator that has died has a successor, which has loaded its groups, within so many rests.
-const TRIES_MAX: u32 = 20;
+/// A coordinator that has died has a successor, which has loaded its groups, within that time.
+const PATIENCE: Duration = Duration::from_secs(5);
 const REST: Duration = Duration::from_millis(250);
 
 impl Cluster {
-    /// Refuses while a coordinator is missing: its groups would be taken for gone.
+    /// Refuses while a coordinator is missing: its groups would be taken for gone. As in Kafka, those that move just
+    /// then may be listed by nobody.
     pub async fn groups(&self) -> Told {
-        let may_pass = |why: &Refusal| why.retriable && why.code != ErrorCode::RequestTimedOut.name();
-        let mut tries = 1..TRIES_MAX;
+        let mut over = sleep(PATIENCE);
         loop {
             match self.groups_now().await {
-                Err(why) if may_pass(&why) && tries.next().is_some() => sleep(REST).await,
+                Err(why) if why.retriable && (&mut over).now_or_never().is_none() => sleep(REST).await,
                 told => return told,
             }
         }

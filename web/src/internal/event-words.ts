@@ -28,7 +28,7 @@ export function eventWords(event: Happening, topicNames: ReadonlyMap<string, str
     of[field] = typeof value === 'boolean' || FLAGS.includes(field) ? flagWords(value) : value;
   const topic = event['topic'];
   if (typeof topic === 'string')
-    of['topic'] = topic === METADATA_TOPIC_ID ? '__cluster_metadata' : (topicNames.get(topic) ?? topic);
+    of['topic'] = topicNames.get(topic) ?? (topic === METADATA_TOPIC_ID ? '__cluster_metadata' : topic);
   if (typeof event['why'] === 'string') of['why'] = whyWords(event['why']);
   if (event['api_key'] !== undefined) of['api'] = apiName(Number(event['api_key']));
   const isLedByNobody = event.name === 'LeaderChanged' && Number(event['leader']) < 0;

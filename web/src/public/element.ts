@@ -76,10 +76,7 @@ export class OttlaPlayground extends LitElement {
     watchTheme(() => this.#reflect());
     const session = new Session(door, options);
     session.watch(() => this.#onSessionChanged());
-    // WebKit keeps a page for the way back with all its locks, and whoever came anew would be told of "another tab".
-    addEventListener('pagehide', ({ persisted }) => {
-      if (persisted && session.letGo()) addEventListener('pageshow', () => void session.start(), { once: true });
-    });
+    letGoWhileKept(session);
     if (lab) session.firstLesson = '#lesson/1';
     this.#session = session;
     this.#labDoor = lab;
@@ -200,6 +197,17 @@ export interface Opening {
   options?: ClusterOptions;
   lab?: LabDoor;
   hash?: string;
+}
+
+/**
+ * WebKit keeps a page for the way back with all its locks, and whoever came anew would be told of "another tab". Chromium
+ * lets that one in, so there a kept cluster runs on. Nothing but the name tells them apart.
+ */
+function letGoWhileKept(session: Session): void {
+  addEventListener('pagehide', ({ persisted }) => {
+    if (persisted && navigator.vendor.startsWith('Apple') && session.letGo())
+      addEventListener('pageshow', () => void session.start(), { once: true });
+  });
 }
 
 /** In the place of a home that is not there. */

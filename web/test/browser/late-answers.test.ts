@@ -88,9 +88,12 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
     await tab.has('.storage .danger:enabled');
   });
 
-  test('a page that is kept for the way back holds no lock, and goes on where it was', async () => {
+  test('a page that WebKit keeps for the way back holds no lock, and goes on where it was', async () => {
     const tell = (what: string) => tab.look(`dispatchEvent(new PageTransitionEvent(of, { persisted: true }))`, what);
     await tab.show('messages');
+    await tell('pagehide');
+    expect(await tab.look('return ottla.cluster === (await ottla.ready)')).toBe(true);
+    await tab.look(`Object.defineProperty(navigator, 'vendor', { value: 'Apple Computer, Inc.' })`);
     // The second time it has only begun to start.
     for (const what of ['pagehide', 'pageshow', 'pagehide']) await tell(what);
     await tab.until('no lock', `return (await navigator.locks.query()).held.length === 0`);

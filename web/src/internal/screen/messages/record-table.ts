@@ -277,7 +277,8 @@ export class RecordTable extends Screen {
 
   #open(read: ReadRecord): void {
     this.session.inspect(read);
-    requestAnimationFrame(() => showBelow(this.parentElement));
+    // On a wider screen rows are clicked through, and must stay under the pointer.
+    if (matchMedia('(max-width: 40rem)').matches) requestAnimationFrame(() => showBelow(this.parentElement));
   }
 
   #goTo(read: ReadRecord): void {
