@@ -84,6 +84,28 @@ describe.each(LESSONS.map((lesson, index) => ({ lesson, number: index + 1 })))(
   },
 );
 
+test.each([
+  [3, '.log-map [data-broker="4"] th'],
+  [7, '.request-times tbody tr:last-child td'],
+  [8, '.log-map td:last-child'],
+  [12, '.log-map [data-partition="3"] td'],
+  [13, '.committed'],
+  [16, '.positions tbody tr:last-child td'],
+])('on a phone, what lesson %i is about is in sight at its last step', async (number, selector) => {
+  const { steps, question } = LESSONS[number - 1]!;
+  await tab.driver.resize(390, 800);
+  await open(number, LANGUAGES[number % 2]!);
+  for (const index of steps.keys()) {
+    if (index === question.before) await tab.click('[name=lesson-answer]');
+    await tab.click('#lesson-do');
+    await tab.has(`.steps > :nth-child(${index + 1}) .seen`);
+  }
+  const isInSight = `const e = root.querySelector(of), { x, y, width, height } = e.getBoundingClientRect();
+    return e.contains(root.elementFromPoint(x + width / 2, y + height / 2));`;
+  await tab.until(`${selector} in sight`, isInSight, selector);
+  expect(await violations(tab)).toEqual([]);
+});
+
 test('by keyboard alone, and what was learned is kept', async () => {
   await tab.driver.resize(1280, 1000);
   await tab.open(`${site.origin}/#lessons`);

@@ -24,6 +24,8 @@ export interface Lesson {
   isOfKeys?: boolean;
   /** It is about the files that a log is made of. */
   isOfSegments?: boolean;
+  /** What consumers have read is shown with the log. */
+  isOfReaders?: boolean;
   /** It is about how far groups have come. */
   isOfOffsets?: boolean;
   /** Records are told by what their producer stamped them with. */

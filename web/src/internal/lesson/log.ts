@@ -9,6 +9,7 @@ export const log: Lesson = {
   id: 'log',
   world: broker(3, 'orders partitions=1'),
   from: 2,
+  isOfReaders: true,
   steps: [
     { lines: 'produce orders - tea', then: 1, isDone: seen => seen.end() >= 1 },
     {

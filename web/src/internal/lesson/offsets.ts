@@ -17,6 +17,7 @@ export const offsets: Lesson = {
   world: `${broker(2, 'orders partitions=1', ONE_COORDINATOR)}produce orders - tea\nproduce orders - milk\nproduce orders - bread\n`,
   from: 2,
   isOfOffsets: true,
+  isOfReaders: true,
   steps: [
     { lines: joins, then: 1, isDone: seen => count(seen) === 3 && committed(seen) === 0 },
     { lines: CRASH, then: 60, isDone: seen => seen.has('read', { records: 3 }) && count(seen) === 3 },

@@ -15,6 +15,7 @@ export const transactions: Lesson = {
     reads(CAREFUL, 'careful', ' isolation.level=read_committed') +
     reads(HASTY, 'hasty'),
   from: 10,
+  isOfReaders: true,
   steps: [
     {
       lines: 'transaction begin\nproduce orders - tea partition=0\nproduce orders - paid partition=1',

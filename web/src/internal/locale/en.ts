@@ -392,7 +392,7 @@ export const en = {
   'event.ProducerIdGiven': 'Request {request} was given producer id {producer}, epoch {epoch}',
   'event.FetchSessionOpened': 'Fetch session {session} opened, partitions: {partitions}',
   'event.FetchSessionClosed': 'Fetch session {session} closed',
-  'event.VoteAsked': 'Broker {of} asked for its vote in epoch {epoch} (only whether it would: {pre})',
+  'event.VoteAsked': 'Asks broker {of} for its vote in epoch {epoch} (is a pre-vote: {pre})',
   'event.VoteGiven': 'Broker {by} answered in epoch {epoch}: vote given: {granted}',
   'event.QuorumLeaderChanged': 'Metadata quorum, epoch {epoch}: broker {leader} leads (-1: nobody is known to)',
   'event.ControllerActivated':
@@ -403,7 +403,7 @@ export const en = {
     'The metadata snapshot that ends at offset {offset} (epoch {epoch}) came damaged or found no room: nothing of it is taken',
   'event.MetadataFollowed': 'Metadata followed up to offset {offset}',
   'event.BrokerRegistered': 'Registered with the controller (broker epoch {epoch})',
-  'event.BrokerUnfenced': 'Unfenced: it may lead partitions (broker epoch {epoch})',
+  'event.BrokerUnfenced': 'Unfenced: it counts as alive (broker epoch {epoch})',
   'event.BrokerFenced': 'Fenced after a silence: it leads nothing (broker epoch {epoch})',
   'event.BrokerLeft': 'Others lead what it led: it may stop (broker epoch {epoch})',
   'event.BrokerStarted': 'Broker started',

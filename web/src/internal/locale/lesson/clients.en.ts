@@ -5,7 +5,7 @@ export const clientsEn = {
   'lesson.requests.idea':
     'A request stands in a queue, is handled, may have to wait for something, and is answered. Kafka measures each part on its own.',
   'lesson.requests.1': 'Write tea.',
-  'lesson.requests.1.seen': 'A few milliseconds, nearly all of them `LocalTimeMs`: the broker worked on it.',
+  'lesson.requests.1.seen': 'About 20 milliseconds, nearly all of them `LocalTimeMs`: the broker worked on it.',
   'lesson.requests.question':
     'Client 2 asks for the next record, and would wait three seconds for one. Nobody writes. Where does its Fetch spend them?',
   'lesson.requests.answer.queue': 'In the queue, before a thread takes it',
@@ -27,8 +27,9 @@ export const clientsEn = {
   'lesson.retries.idea':
     'A producer does not send record by record. It collects them in batches, sends those, and keeps each until it is answered.',
   'lesson.retries.1': 'Let the producer collect for half a second, and write three orders.',
-  'lesson.retries.1.seen': 'They went in one batch: one request, one answer.',
-  'lesson.retries.2': 'Now answers get lost on their way back. Write milk, and then bread.',
+  'lesson.retries.1.seen': 'They went in one batch: one request, one answer. The producer then reports each record.',
+  'lesson.retries.2':
+    'Oil still gets through. After it, answers get lost on their way back. Write milk, and then bread.',
   'lesson.retries.2.seen':
     'Both are in the log. But the producer has heard nothing: for all it knows, they never arrived.',
   'lesson.retries.question': 'Two seconds pass without an answer. What does the producer do?',
@@ -79,7 +80,7 @@ export const clientsEn = {
   'lesson.transactions.3': 'Write salt, and abort.',
   'lesson.transactions.3.seen': 'Salt is there, and “abort” behind it. Client 3 has it, client 2 does not.',
   'lesson.transactions.why':
-    'A log is never rewritten. The marker tells readers which records do not count, and it is for them to skip those.',
+    'An abort removes nothing. The marker tells readers which records do not count, and it is for them to skip those.',
   'lesson.transactions.4':
     'The shop seems to hang, and a second one is started under the same name. Then the first one wakes up and commits.',
   'lesson.transactions.4.seen':

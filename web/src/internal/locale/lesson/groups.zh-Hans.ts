@@ -14,7 +14,7 @@ export const groupsZhHans: Record<keyof typeof groupsEn, Message> = {
   'lesson.rebalance.3.seen': '客户端 2 读了自己分区里的两份。另外两份没有人读。',
   'lesson.rebalance.question': '什么时候才有人读它们？',
   'lesson.rebalance.answer.once': '马上：组里立刻发现客户端 3 不在了',
-  'lesson.rebalance.answer.session': '要等一阵子，一直没有客户端 3 的消息之后',
+  'lesson.rebalance.answer.session': '要等客户端 3 失联一段时间之后',
   'lesson.rebalance.answer.never': '永远不会，除非客户端 3 回来',
   'lesson.rebalance.4': '让 45 秒过去。',
   'lesson.rebalance.4.seen': '四个分区又都归客户端 2，那两份订单它也读到了。',
@@ -62,5 +62,5 @@ export const groupsZhHans: Record<keyof typeof groupsEn, Message> = {
   'lesson.offsets.4.seen': '它什么也没读到。米算是处理过了，其实没有人处理。',
   'lesson.offsets.belief': '“Kafka 把每条消息恰好送达一次。”由你来选：做完再提交，有些会重做；先提交再做，有些会漏掉。',
   'lesson.offsets.real':
-    '默认情况下，消费者每 5 秒自动提交一次（`enable.auto.commit`），提交的是上次 poll 之前给出的消息。这些位移存在一个普通的主题里：`__consumer_offsets`。',
+    '默认情况下，消费者每 5 秒自动提交一次（`enable.auto.commit`），提交的是此前 poll 已返回的消息之后的位移。这些位移存在一个普通的主题里：`__consumer_offsets`。',
 };

@@ -20,7 +20,7 @@ export const keepingEn = {
   'lesson.compaction.4': 'There is no more milk: its value is null, a tombstone. And rice is new.',
   'lesson.compaction.4.seen':
     'The old prices of milk are gone. The tombstone stays for a day, so that readers hear of it.',
-  'lesson.compaction.belief': '“A compacted topic has each key once.” It has each key at least once.',
+  'lesson.compaction.belief': '“A compacted topic has each key once.” A key may be there several times.',
   'lesson.compaction.real':
     'Here a segment holds 300 bytes; by default `segment.bytes` is 1 GiB, so small topics may stay uncleaned for up to 7 days (`segment.ms`). The cleaner starts when half of a log is new (`min.cleanable.dirty.ratio`), and tombstones go after `delete.retention.ms`.',
 
@@ -31,12 +31,13 @@ export const keepingEn = {
   'lesson.retention.1': 'Five orders come in.',
   'lesson.retention.1.seen': 'Four fill the first segment, the fifth begins the second.',
   'lesson.retention.2': 'Four more. Now the log is larger than this topic may be (`retention.bytes`).',
-  'lesson.retention.2.seen': 'Nothing is deleted yet: the broker looks every five minutes.',
+  'lesson.retention.2.seen':
+    'Nothing is deleted yet: the broker looks 30 seconds after its start, and then every five minutes.',
   'lesson.retention.question': 'What will it delete?',
   'lesson.retention.answer.oldest': 'The oldest records, until the size fits',
   'lesson.retention.answer.segment': 'The whole first segment',
   'lesson.retention.answer.everything': 'Everything but the last segment',
-  'lesson.retention.3': 'Let five minutes pass.',
+  'lesson.retention.3': 'Wait until it looks.',
   'lesson.retention.3.seen': 'The log begins at offset 4 now. The others keep their numbers.',
   'lesson.retention.why':
     'Deleting a file is cheap, rewriting one is not. So a segment goes as a whole, and only if enough is left without it.',
@@ -70,5 +71,5 @@ export const keepingEn = {
   'lesson.quorum.5.seen': 'Two votes are enough: somebody leads, and the topic is there.',
   'lesson.quorum.belief': '“Kafka needs ZooKeeper for that.” Not any more: since Kafka 4.0 it cannot even use it.',
   'lesson.quorum.real':
-    '`kafka-metadata-quorum describe --status` names the leader and its epoch. Three controllers survive the loss of one, five the loss of two.',
+    '`kafka-metadata-quorum describe --status` names the leader and its epoch. Three controllers survive the loss of one, five the loss of two. They usually run apart from the brokers.',
 } as const;

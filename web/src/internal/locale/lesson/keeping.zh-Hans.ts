@@ -20,7 +20,7 @@ export const keepingZhHans: Record<keyof typeof keepingEn, Message> = {
   'lesson.compaction.3.seen': '现在第一段被清理了：其中茶只剩最后一个价格。位移不变，中间留有空缺。',
   'lesson.compaction.4': '牛奶不卖了：它的值是 null，叫墓碑消息（tombstone）。又新来了 rice（米）。',
   'lesson.compaction.4.seen': '牛奶的旧价格没有了。墓碑会留一天，好让消费者知道这件事。',
-  'lesson.compaction.belief': '“压实过的主题里，每个键只有一条。”应该说：每个键至少有一条。',
+  'lesson.compaction.belief': '“压实过的主题里，每个键只有一条。”同一个键仍可能有多条。',
   'lesson.compaction.real':
     '这里一段只有 300 字节；`segment.bytes` 默认是 1 GiB，所以小主题可能长达 7 天（`segment.ms`）都不清理。日志有一半是新的时才开始清理（`min.cleanable.dirty.ratio`），墓碑在 `delete.retention.ms` 之后删除。',
 
@@ -30,15 +30,14 @@ export const keepingZhHans: Record<keyof typeof keepingEn, Message> = {
   'lesson.retention.1': '来了五份订单。',
   'lesson.retention.1.seen': '四份装满第一段，第五份写进第二段。',
   'lesson.retention.2': '又来四份。现在日志超过了这个主题允许的大小（`retention.bytes`）。',
-  'lesson.retention.2.seen': '还没有删除任何东西：Broker 每五分钟检查一次。',
+  'lesson.retention.2.seen': '还没有删除任何东西：Broker 启动 30 秒后检查一次，之后每五分钟一次。',
   'lesson.retention.question': '它会删除什么？',
   'lesson.retention.answer.oldest': '最旧的消息，直到大小合适',
   'lesson.retention.answer.segment': '整个第一段',
   'lesson.retention.answer.everything': '除最后一段外的全部',
-  'lesson.retention.3': '让五分钟过去。',
+  'lesson.retention.3': '等它来检查。',
   'lesson.retention.3.seen': '现在日志从位移 4 开始。其余消息的编号不变。',
-  'lesson.retention.why':
-    '删除一个文件很便宜，重写一个文件却不便宜。所以整段删除，而且要在删掉它之后还剩得够多时才删。',
+  'lesson.retention.why': '删除文件开销很小，重写文件开销很大。所以整段删除，而且要在删掉它之后还剩得够多时才删。',
   'lesson.retention.4': '有人来要位移 0。',
   'lesson.retention.4.seen': 'OFFSET_OUT_OF_RANGE：它已经不在了。',
   'lesson.retention.belief':
@@ -67,5 +66,5 @@ export const keepingZhHans: Record<keyof typeof keepingEn, Message> = {
   'lesson.quorum.5.seen': '两票就够了：有了控制器，主题也创建好了。',
   'lesson.quorum.belief': '“这需要 ZooKeeper。”早就不需要了：从 Kafka 4.0 起，连用都不能用了。',
   'lesson.quorum.real':
-    '`kafka-metadata-quorum describe --status` 会显示领导者和它的纪元。三个控制器可以坏一个，五个可以坏两个。',
+    '`kafka-metadata-quorum describe --status` 会显示领导者和它的纪元。三个控制器可以坏一个，五个可以坏两个。它们通常与 Broker 分开部署。',
 };

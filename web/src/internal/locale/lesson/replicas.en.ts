@@ -96,7 +96,8 @@ export const replicasEn = {
     'Milk was acknowledged, and broker 4 does not have it. Kafka would rather wait than lose it. The controller remembers that brokers 2 and 3 have everything: they are the eligible leader replicas (ELR).',
   'lesson.election.4':
     'Say that you would rather lose records than wait: allow an unclean election. The controller looks every five minutes.',
-  'lesson.election.4.seen': 'Broker 4 leads. The partition can be used again, and milk is not in its log.',
+  'lesson.election.4.seen':
+    'Broker 4 leads, and milk is not in its log. To commit anything it still needs a second replica in sync.',
   'lesson.election.5': 'Now brokers 2 and 3 come back, too late.',
   'lesson.election.5.seen': 'They follow the new leader, and cut milk off. It is gone for good.',
   'lesson.election.belief': '“With three replicas nothing can be lost.” One setting is enough.',

@@ -56,7 +56,7 @@ export const replicasZhHans: Record<keyof typeof replicasEn, Message> = {
   'lesson.epoch.2': '把领导者 Broker 2 与其他 Broker 的网络切断，再用 `acks=1` 写入 milk（牛奶）：只要领导者说有就行。',
   'lesson.epoch.2.seen': '客户端收到了“已保存”。但只有 Broker 2 有牛奶，高水位没有动。',
   'lesson.epoch.3': '等控制器发现。',
-  'lesson.epoch.3.seen': 'Broker 2 太久没有消息，另一个 Broker 在新的纪元（epoch）当上领导者。Broker 2 对此一无所知。',
+  'lesson.epoch.3.seen': 'Broker 2 失联太久，另一个 Broker 在新的纪元（epoch）当上领导者。Broker 2 对此一无所知。',
   'lesson.epoch.4': '客户端 2 向新的领导者写入 bread（面包）。',
   'lesson.epoch.4.seen': '看位移 1：Broker 2 上是牛奶，其他 Broker 上是面包。不可能都对。',
   'lesson.epoch.question': '网络恢复后，牛奶会怎样？',
@@ -87,7 +87,7 @@ export const replicasZhHans: Record<keyof typeof replicasEn, Message> = {
     '牛奶得到过确认，而 Broker 4 没有它。Kafka 宁愿等，也不愿丢。控制器记得 Broker 2 和 3 什么都不缺：它们是合格领导者副本（ELR）。',
   'lesson.election.4':
     '告诉 Kafka 你宁愿丢消息也不愿等：允许不干净的选举（unclean election）。控制器每五分钟检查一次。',
-  'lesson.election.4.seen': 'Broker 4 当上了领导者。分区又能用了，但它的日志里没有牛奶。',
+  'lesson.election.4.seen': 'Broker 4 当上了领导者，但它的日志里没有牛奶。要提交消息，还得再有一个同步副本。',
   'lesson.election.5': '现在 Broker 2 和 3 回来了，但太晚了。',
   'lesson.election.5.seen': '它们追随新的领导者，把牛奶截掉。牛奶永远丢了。',
   'lesson.election.belief': '“有三个副本就不会丢数据。”改错一个配置就够了。',

@@ -1,21 +1,19 @@
 /** What the lesson's clients wait for, were answered last, and read. */
 
 import { html, nothing, type TemplateResult } from 'lit';
-import { number } from '../../format.js';
 import { happened, topicNames } from '../../lab/happened.js';
 import { moment } from '../../lab/moment.js';
 import { text } from '../../locale.js';
 import type { LabConsumer, LabEvent, LabVisitor } from '../../../public/types.js';
-import { shownText } from '../fragments.js';
 import { CoursePart } from './course-part.js';
+import { readBy } from './readings.js';
 
 const SHOWN = 3;
 const READERS_NEWS = ['assigned', 'revoked', 'lost', 'failed'];
 
 export class ClientList extends CoursePart {
   override render() {
-    const { branch, lesson } = this.course;
-    const { visitors, committed } = branch.state;
+    const { visitors } = this.course.branch.state;
     const shown = visitors.map(visitor => ({ visitor, told: this.#told(visitor) }));
     const busy = shown.filter(({ visitor, told }) => visitor.consumer || visitor.waiting.length > 0 || told.length > 0);
     if (busy.length === 0) return html``;
@@ -25,10 +23,6 @@ export class ClientList extends CoursePart {
         <ul>
           ${busy.map(({ visitor, told }) => this.#client(visitor, told))}
         </ul>
-        ${(lesson.isOfOffsets ? committed : []).map(
-          ({ group, topic, partition, offset }) =>
-            html`<p class="committed">${text('lesson.group.committed', { group, partition: `${topic}-${partition}`, offset })}</p>`,
-        )}
       </section>
     `;
   }
@@ -51,6 +45,7 @@ export class ClientList extends CoursePart {
     return html`<li data-client=${index}>
       <h3>${text('who.visitor', { index })}</h3>
       ${consumer ? reader(consumer) : nothing}
+      ${consumer && consumer.readCount > 0 && !this.course.lesson.isOfReaders ? readBy(consumer) : nothing}
       <ul class="told">
         ${told.map(event => html`<li><time>${moment(event.at, 3)}</time> ${happened(event, names)}</li>`)}
         ${open.map(
@@ -62,24 +57,11 @@ export class ClientList extends CoursePart {
   }
 }
 
-function reader({ group, epoch, assigned, read, readCount, isStalled }: LabConsumer): TemplateResult {
+function reader({ group, epoch, assigned, isStalled }: LabConsumer): TemplateResult {
   const partitions = assigned.map(({ topic, partition }) => `${topic}-${partition}`).join(', ');
   return html`<p class="reader">
       ${group ? text('lesson.member', { group, epoch }) : nothing}
       ${partitions ? text('lesson.reads', { partitions }) : text('lesson.reads.nothing')}
       ${isStalled ? html`<span class="strong">${text('lesson.stalled')}</span>` : nothing}
-    </p>
-    ${
-      readCount > 0
-        ? html`<p class="read">
-            <span class="quiet-words">${text('lesson.read', { count: readCount })}</span>
-            ${read.slice(-12).map(
-              ({ partition, offset, value }) =>
-                html`<span class="cell" title="${partition}: ${number(offset)}"
-                  >${value === undefined ? html`<span class="none">null</span>` : shownText(value, 12)}</span
-                >`,
-            )}
-          </p>`
-        : nothing
-    }`;
+    </p>`;
 }

@@ -8,15 +8,21 @@ import { controllerOf, registrationOf, standingOf, windowOf, type PartitionView 
 import type { LabBroker, LabRecord, LabVisitor } from '../../../public/types.js';
 import { shownText } from '../fragments.js';
 import { CoursePart } from './course-part.js';
+import { readings } from './readings.js';
 
 /** Offsets that are drawn at least, and at most. */
 const [CELLS_MIN, CELLS_MAX] = [6, 12];
+/** So many partitions stand two by two, with fewer offsets. */
+const [MANY, CELLS_MIN_OF_MANY] = [4, 3];
+/** The last lesson that teaches what the columns are. */
+const OFFSETS_TAUGHT = 2;
 const SIGNS = { leader: '★', 'in-sync': '✓', 'out-of-sync': '✕', down: '✕' } as const;
 
 export class LogMap extends CoursePart {
   override render() {
     const { brokers } = this.course.branch.state;
     const partitions = partitionsIn(this.course.branch.state);
+    const isMany = partitions.length >= MANY;
     const controller = controllerOf(brokers);
     return html`
       <section class="card log-map" aria-labelledby="logs-title">
@@ -28,17 +34,23 @@ export class LogMap extends CoursePart {
               : nothing
           }
         </header>
-        ${partitions.map(partition => this.#partition(partition, brokers))}
+        <div class="logs ${isMany ? 'many' : ''}">
+          ${partitions.map(partition => this.#partition(partition, isMany ? CELLS_MIN_OF_MANY : CELLS_MIN))}
+        </div>
         ${partitions.length === 0 ? html`<p class="empty">${text('lesson.logs.none')}</p>` : nothing}
-        <p class="key quiet-words">
-          <span class="sample" data-cell="committed" aria-hidden="true"></span> ${text('lesson.committed')}
-          <span class="sample" data-cell="open" aria-hidden="true"></span> ${text('lesson.open')}
-        </p>
+        ${this.course.lesson.isOfReaders ? readings(this.course) : legend()}
       </section>
     `;
   }
 
-  #partition(partition: ReturnType<typeof partitionsIn>[number], brokers: readonly LabBroker[]): TemplateResult {
+  /** Of the first column. With one broker it says little, and the records need its room. */
+  get #headClass() {
+    const { branch, number } = this.course;
+    return branch.state.brokers.length === 1 && number > OFFSETS_TAUGHT ? 'visually-hidden' : nothing;
+  }
+
+  #partition(partition: ReturnType<typeof partitionsIn>[number], cellsMin: number): TemplateResult {
+    const { brokers } = this.course.branch.state;
     const { topic, index, leader, leaderEpoch, inSync, replicas, eligible } = partition;
     const ends = [...partition.on.values()];
     const range = windowOf(
@@ -48,7 +60,7 @@ export class LogMap extends CoursePart {
     );
     // Where the next record goes is part of a file, too.
     const next = this.course.lesson.isOfSegments ? 2 : 0;
-    const to = Math.max(range.to + next, range.from + CELLS_MIN);
+    const to = Math.max(range.to + next, range.from + cellsMin);
     const offsets = Array.from({ length: to - range.from }, (_, at) => range.from + at);
     const list = (ids: readonly number[]) => ids.toSorted((a, b) => a - b).join(', ') || text('metadata.nobody');
     const copies = { replicas: list(replicas), inSync: list(inSync) };
@@ -64,7 +76,7 @@ export class LogMap extends CoursePart {
         <thead>
           ${this.course.lesson.isOfSegments ? this.#segments(partition, offsets) : nothing}
           <tr>
-            <th scope="col">${text('lesson.offset')}</th>
+            <th scope="col" class=${this.#headClass}>${text('lesson.offset')}</th>
             ${offsets.map(offset => html`<th scope="col">${offset}</th>`)}
           </tr>
         </thead>
@@ -92,7 +104,7 @@ export class LogMap extends CoursePart {
       offsets.filter(offset => offset >= bases[at]! && offset < (bases[at + 1] ?? Infinity)).length;
     const shown = bases.map((base, at) => ({ base, length: lengthOf(at) })).filter(({ length }) => length > 0);
     return html`<tr class="files">
-      <th scope="col">${text('lesson.segment')}</th>
+      <th scope="col" class=${this.#headClass}>${text('lesson.segment')}</th>
       ${shown.map(
         ({ base, length }) =>
           html`<th scope="colgroup" colspan=${length}>
@@ -129,7 +141,7 @@ export class LogMap extends CoursePart {
     const isFenced = registrationOf(this.course.branch.state.brokers, broker.id) === 'fenced';
     const state = broker.state === 'paused' ? text('broker.state.paused') : text(`replica.${standing}`);
     return html`<tr data-replica=${standing} data-broker=${broker.id}>
-      <th scope="row">
+      <th scope="row" class=${this.#headClass}>
         <span class="strong">${text('who.broker', { index: broker.id })}</span>
         <span class="replica-state"><span aria-hidden="true">${SIGNS[standing]}</span> ${state}</span>
         ${isFenced && standing !== 'down' ? html`<span class="quiet-words">${text('cluster.fenced')}</span>` : nothing}
@@ -141,7 +153,7 @@ export class LogMap extends CoursePart {
             : nothing
         }
       </th>
-      ${offsets.map(offset => this.#cell(records.get(offset), offset < (replica?.highWatermark ?? 0), log?.records ?? []))}
+      ${standing === 'down' ? html`<td class="quiet-words" colspan=${offsets.length}>${text('lesson.unreachable')}</td>` : offsets.map(offset => this.#cell(records.get(offset), offset < (replica?.highWatermark ?? 0), log?.records ?? []))}
     </tr>`;
   }
 
@@ -164,6 +176,13 @@ export class LogMap extends CoursePart {
       ${isCommitted ? nothing : html`<span class="visually-hidden">${text('lesson.open')}</span>`}
     </td>`;
   }
+}
+
+function legend(): TemplateResult {
+  return html`<p class="key quiet-words">
+    <span class="sample" data-cell="committed" aria-hidden="true"></span> ${text('lesson.committed')}
+    <span class="sample" data-cell="open" aria-hidden="true"></span> ${text('lesson.open')}
+  </p>`;
 }
 
 /** How the transaction of a record ended; `open`: it has not. */

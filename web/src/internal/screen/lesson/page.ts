@@ -1,7 +1,8 @@
 /** Which parts a lesson shows, and in which order a reader and the keyboard meet them. */
 
-import { html, nothing, type TemplateResult } from 'lit';
+import { html, type TemplateResult } from 'lit';
 import { LESSONS } from '../../lesson/all.js';
+import type { Course } from '../../lesson/course.js';
 import type { Lessons } from '../../lesson/lessons.js';
 import { text } from '../../locale.js';
 import { ClientList } from './client-list.js';
@@ -32,12 +33,7 @@ export function lessonPage(lessons: Lessons): TemplateResult {
     <div class="columns lesson-columns">
       <div class="column"><ottla-lesson-panel .lessons=${lessons} .course=${course}></ottla-lesson-panel></div>
       <div class="column">
-        ${
-          course.lesson.isOfQuorum
-            ? html`<ottla-world-map .lab=${lab}></ottla-world-map>`
-            : html`<ottla-log-map .course=${course}></ottla-log-map>`
-        }
-        ${course.lesson.isOfRequests ? html`<ottla-request-times .course=${course}></ottla-request-times>` : nothing}
+        ${picture(lessons, course)}
         <ottla-client-list .course=${course}></ottla-client-list>
         <ottla-violation-note .lab=${lab} .reopen=${() => lessons.replace(course.number)}></ottla-violation-note>
         <p class="quiet-words">${text('lesson.closer')}</p>
@@ -47,6 +43,13 @@ export function lessonPage(lessons: Lessons): TemplateResult {
       </div>
     </div>
   `;
+}
+
+/** What the steps speak of. It stays in sight. */
+function picture({ lab }: Lessons, course: Course): TemplateResult {
+  if (course.lesson.isOfQuorum) return html`<ottla-world-map .lab=${lab}></ottla-world-map>`;
+  if (course.lesson.isOfRequests) return html`<ottla-request-times .course=${course}></ottla-request-times>`;
+  return html`<ottla-log-map .course=${course}></ottla-log-map>`;
 }
 
 function question({ lab }: Lessons, number: number): TemplateResult {

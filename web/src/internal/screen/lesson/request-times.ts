@@ -22,7 +22,8 @@ const METRICS: Record<string, readonly Stage[]> = {
 
 export class RequestTimes extends CoursePart {
   override render() {
-    const requests = requestsOf(this.course.traced).slice(-SHOWN);
+    const { traced, lesson } = this.course;
+    const requests = requestsOf(traced.filter(({ at }) => at >= lesson.from * 1_000_000)).slice(-SHOWN);
     return html`
       <section class="card request-times" aria-labelledby="times-title">
         <h2 id="times-title">${text('lesson.times')}</h2>
