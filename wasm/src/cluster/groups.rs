@@ -24,7 +24,7 @@ const PATIENCE: Duration = Duration::from_secs(5);
 const REST: Duration = Duration::from_millis(250);
 
 impl Cluster {
-    /// Refuses while a coordinator is missing: its groups would be taken for gone. As in Kafka, those that move just
+    /// Refuses while a coordinator is missing: its groups would be taken for gone. Those that move just
     /// then may be listed by nobody.
     pub async fn groups(&self) -> Told {
         let mut over = sleep(PATIENCE);
