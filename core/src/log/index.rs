@@ -108,7 +108,7 @@ impl OffsetIndex {
     /// `log_bytes`, or is 0: a segment's first batch gets no entry, so those are zeros that a crash left.
     pub fn decode(bytes: &[u8], log_bytes: u64) -> Option<Self> {
         let mut index = Self::default();
-        for entry in bytes.chunks_exact(8) {
+        for entry in bytes.as_chunks::<8>().0 {
             let relative = u32::from_be_bytes(entry[..4].try_into().ok()?);
             let position = u32::from_be_bytes(entry[4..].try_into().ok()?);
             let rises = index.entries.last().is_none_or(|last| last.relative < relative && last.position < position);
@@ -205,7 +205,7 @@ impl TimeIndex {
     /// Reads a file. A torn last entry is dropped. `None` where the invariant does not hold.
     pub fn decode(bytes: &[u8]) -> Option<Self> {
         let mut index = Self::default();
-        for entry in bytes.chunks_exact(12) {
+        for entry in bytes.as_chunks::<12>().0 {
             let timestamp = Timestamp(i64::from_be_bytes(entry[..8].try_into().ok()?));
             let relative = u32::from_be_bytes(entry[8..].try_into().ok()?);
             let rises = index.entries.last().is_none_or(|last| last.timestamp < timestamp && last.relative <= relative);

@@ -38,7 +38,7 @@ impl Figures {
             successions: successions.map(|took| (in_timeouts(took), world.swarm().seed)).collect(),
             steps: world.steps(),
             messages: world.messages(),
-            fewest_messages: Some((world.messages_under_faults(), world.swarm().seed)).filter(|_| !has_failed),
+            fewest_messages: (!has_failed).then(|| (world.messages_under_faults(), world.swarm().seed)),
             records: Vec::from_iter(world.swarm().work.contains(&"send").then(|| world.records_under_faults())),
             simulated: Duration::from_micros(world.now().0),
             faults: counted(&world.invariants().faults),

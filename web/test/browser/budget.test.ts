@@ -4,6 +4,7 @@
  * what lessons do, with their words in both languages, and `re2` what the console's first expression does.
  */
 
+import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
@@ -23,7 +24,11 @@ const WEIGH = {
 /** The bundler puts a hash into each name. */
 const built = readdirSync(ASSETS).map(file => ({ file, name: file.replace(/-[\w-]{8}\./, '.') }));
 
-const { 'first load': _, ...files } = budget;
+const { 'first load': _, rust, ...files } = budget;
+
+/** The figures are of one compiler. Others make of the same source some hundredths more, or less (decision 38). */
+const OTHER_RUST = 1.05;
+const isSameRust = execFileSync('rustc', ['--version'], { encoding: 'utf8' }).startsWith(`rustc ${rust}.`);
 
 test('the first load keeps its budget', () => {
   const { bytes, scripts } = firstLoad();
@@ -36,10 +41,11 @@ test.each(Object.entries(files))('%s keeps its budget', (name, most) => {
   const found = built.filter(built => built.name === name);
   expect(found).toHaveLength(1);
   const bytes = readFileSync(join(ASSETS, found[0]!.file));
+  const leeway = name.endsWith('.wasm') && !isSameRust ? OTHER_RUST : 1;
   for (const [kind, bytesMax] of Object.entries(most)) {
     const weight = WEIGH[kind as keyof typeof WEIGH](bytes);
     console.log(`${name}: ${weight} bytes ${kind}`);
-    expect(weight, kind).toBeLessThanOrEqual(bytesMax);
+    expect(weight, kind).toBeLessThanOrEqual(bytesMax * leeway);
   }
 });
 

@@ -23,7 +23,7 @@ fn joining(request: u64, member: &str, owned: &[PartitionIndex]) -> Joining {
     let said = Subscription { topics: vec!["t".into()], owned: named(owned), ..Subscription::default() };
     Joining {
         request: RequestId(request),
-        member: Some(member.into()).filter(|_| !member.is_empty()),
+        member: (!member.is_empty()).then(|| member.into()),
         instance: None,
         client_id: "c".into(),
         client_host: "/h".into(),

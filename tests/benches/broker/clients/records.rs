@@ -129,7 +129,7 @@ fn lines(load: Load) -> NamedTempFile {
     let mut rng = Rng::new(1);
     let mut line = || {
         let letters = (0..load.record).map(|_| b'a' + rng.below(26) as u8);
-        letters.chain([b'\n']).collect::<Vec<u8>>()
+        letters.chain(*b"\n").collect::<Vec<u8>>()
     };
     let some: Vec<Vec<u8>> = (0..AT_ONCE).map(|_| line()).collect();
     let mut file = NamedTempFile::new_in(env!("CARGO_TARGET_TMPDIR")).expect("a file to write");

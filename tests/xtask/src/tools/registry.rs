@@ -15,6 +15,7 @@ use crate::{
     verify::log::Log,
 };
 
+const BINDGEN: &str = "tests/xtask-bindgen";
 const WASM_PACK: &str = "0.15.1";
 const WASM_PACK_OLDEST: &str = "0.14.0";
 const GECKODRIVER: &str = "0.37.1";
@@ -36,7 +37,8 @@ struct Program {
     need: Need,
     /// All must be there; the first is asked for its version.
     programs: &'static [&'static str],
-    arguments: &'static [&'static str],
+    /// A package of ours that has them, to be installed in its place.
+    folder: Option<&'static str>,
 }
 
 /// In the order in which they are built: the one that most wait for comes first.
@@ -48,8 +50,7 @@ fn all(bindgen: String) -> [Program; 3] {
             version: bindgen,
             need: Need::Exactly,
             programs: &["wasm-bindgen", "wasm-bindgen-test-runner"],
-            // Not locked: its lock names a crate that is gone from the registry.
-            arguments: &["--no-default-features", "--bin", "wasm-bindgen", "--bin", "wasm-bindgen-test-runner"],
+            folder: Some(BINDGEN),
         },
         Program {
             tool: Tool::WasmPack,
@@ -57,7 +58,7 @@ fn all(bindgen: String) -> [Program; 3] {
             version: WASM_PACK.to_owned(),
             need: Need::AtLeast(WASM_PACK_OLDEST),
             programs: &["wasm-pack"],
-            arguments: &["--locked"],
+            folder: None,
         },
         Program {
             tool: Tool::Geckodriver,
@@ -65,7 +66,7 @@ fn all(bindgen: String) -> [Program; 3] {
             version: GECKODRIVER.to_owned(),
             need: Need::AtLeast(GECKODRIVER),
             programs: &["geckodriver"],
-            arguments: &["--locked"],
+            folder: None,
         },
     ]
 }
@@ -157,7 +158,11 @@ impl Program {
             }
             None => run::command(cargo, &[]),
         };
-        command.args(["install", self.package, "--version", &self.version, "--force"]).args(self.arguments);
+        command.args(["install", "--locked", "--force"]);
+        match self.folder {
+            Some(ours) => command.arg("--path").arg(run::root().join(ours)),
+            None => command.args([self.package, "--version", &self.version]),
+        };
         command.arg("--root").arg(&folder).env("CARGO_TARGET_DIR", folder.join("build"));
         let profile = [("OPT_LEVEL", "0"), ("DEBUG", "0"), ("LTO", "off"), ("CODEGEN_UNITS", "16")];
         for (name, value) in profile {
@@ -197,6 +202,8 @@ mod tests {
         assert_eq!(locked_version(LOCK, "wasm"), None);
         let real = fs::read_to_string(run::root().join("Cargo.lock")).unwrap();
         assert!(locked_version(&real, "wasm-bindgen").is_some());
+        let of_programs = fs::read_to_string(run::root().join(BINDGEN).join("Cargo.lock")).unwrap();
+        assert_eq!(locked_version(&of_programs, "wasm-bindgen-cli"), locked_version(&real, "wasm-bindgen"));
     }
 
     #[test]

@@ -1,4 +1,4 @@
-//! Targets for rustc beside this machine's.
+//! The compiler: targets beside this machine's, and what it is told.
 
 use std::{env, ffi::OsString, path::PathBuf, process::Command};
 
@@ -7,6 +7,22 @@ use crate::run;
 pub const WASM_TARGET: &str = "wasm32-unknown-unknown";
 pub const MACOS_TARGET: &str = "aarch64-apple-darwin";
 pub const WINDOWS_TARGET: &str = "x86_64-pc-windows-gnu";
+
+/// The last number of the newest Rust, 1.N, whose clippy was seen to find nothing.
+const NEWEST_LINTED: u32 = 100;
+
+/// Clippy's last arguments. Warnings are denied, unless they may be of lints that are younger than this code (decision 38).
+pub fn lint_level() -> &'static [&'static str] {
+    if run::output(&mut run::command("rustc", &["--version"])).is_some_and(|version| is_untried(&version)) {
+        println!("this Rust is newer than 1.{NEWEST_LINTED}: clippy's warnings are in its log, and fail nothing");
+        return &[];
+    }
+    &["--", "--deny", "warnings"]
+}
+
+fn is_untried(version: &str) -> bool {
+    version.split('.').nth(1).and_then(|minor| minor.parse::<u32>().ok()).is_some_and(|minor| minor > NEWEST_LINTED)
+}
 
 /// Fetched when it is missing. Where there is no rustup, the toolchain must have brought it.
 pub fn get_target(target: &str) -> Result<(), String> {
@@ -37,4 +53,16 @@ pub fn as_shipped(command: &mut Command) {
 fn library_is_there(target: &str) -> bool {
     let arguments = ["--print", "target-libdir", "--target", target];
     run::output(&mut run::command("rustc", &arguments)).is_some_and(|dir| std::path::Path::new(dir.trim()).is_dir())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_later_rust_is_excused() {
+        let of = |minor: u32| is_untried(&format!("rustc 1.{minor}.0 (0ef1bc386 2026-11-09)"));
+        assert_eq!([95, NEWEST_LINTED, NEWEST_LINTED + 1].map(of), [false, false, true]);
+        assert!(!is_untried("no version"));
+    }
 }

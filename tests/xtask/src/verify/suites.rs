@@ -147,25 +147,25 @@ fn clippy(_: &Toolbox, effort: Effort) -> Result<Vec<Command>, String> {
     if effort == Effort::Fast {
         command.args(["--exclude", "xtask-page"]);
     }
-    command.args(["--", "--deny", "warnings"]);
+    command.args(rust::lint_level());
     Ok(vec![command])
 }
 
 fn clippy_for_wasm(_: &Toolbox, _: Effort) -> Result<Vec<Command>, String> {
     let mut libraries = run::cargo(&["clippy", "--package", "ottla-core", "--package", "ottla-contract"]);
-    libraries.args(["--target", rust::WASM_TARGET, "--", "--deny", "warnings"]);
+    libraries.args(["--target", rust::WASM_TARGET]).args(rust::lint_level());
     let mut wasm =
         run::cargo(&["clippy", "--package", "ottla-js", "--package", "ottla-wasm", "--package", "ottla-lab"]);
-    wasm.args(["--all-targets", "--target", rust::WASM_TARGET, "--", "--deny", "warnings"]);
+    wasm.args(["--all-targets", "--target", rust::WASM_TARGET]).args(rust::lint_level());
     Ok(vec![libraries, wasm])
 }
 
 /// All of it is for macOS too, and for Windows what builds and serves the page. Nothing is linked, let alone run.
 fn clippy_for_other_systems(_: &Toolbox, _: Effort) -> Result<Vec<Command>, String> {
     let mut macos = run::cargo(&["clippy", "--workspace", "--all-targets", "--target", rust::MACOS_TARGET]);
-    macos.args(WITHOUT_BROWSERS).args(["--", "--deny", "warnings"]);
+    macos.args(WITHOUT_BROWSERS).args(rust::lint_level());
     let mut windows = run::cargo(&["clippy", "--package", "xtask", "--package", "xtask-page"]);
-    windows.args(["--target", rust::WINDOWS_TARGET, "--", "--deny", "warnings"]);
+    windows.args(["--target", rust::WINDOWS_TARGET]).args(rust::lint_level());
     Ok(vec![macos, windows])
 }
 
