@@ -4,7 +4,10 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 
-use crate::ids::{ConnectionId, DialId, IoId};
+use crate::{
+    ids::{ConnectionId, DialId, IoId},
+    trace::event::CloseReason,
+};
 
 /// Relative path of a file or document in one log dir. `log/layout.rs` alone knows what the names mean.
 pub type FileName = Arc<str>;
@@ -301,6 +304,8 @@ pub enum NodeAnswer {
     Ready,
     /// How far recovery is, in bytes read of bytes to read.
     Recovering { done: u64, total: u64 },
+    /// It has closed a connection. The protocol has no way to tell the other end why.
+    Disconnected(CloseReason),
     /// The clean shutdown is complete; nothing more will come.
     Stopped,
     /// The log dir cannot be opened. Nothing was changed in it.

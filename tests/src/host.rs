@@ -6,6 +6,7 @@ mod cluster;
 mod cluster_dir;
 mod command;
 mod connection;
+mod disconnections;
 mod found_voters;
 mod line;
 mod low_water;
@@ -26,7 +27,7 @@ use std::{
     ops::ControlFlow,
     path::PathBuf,
     sync::mpsc,
-    time::Duration,
+    time::{Duration, Instant},
 };
 
 use ottla_core::{
@@ -228,7 +229,7 @@ impl Host {
             let random = std::hash::BuildHasher::hash_one(&std::hash::RandomState::new(), address);
             let address = advertised(address_of(address));
             let seed = Seed { id, address, config, dir, path, membership, properties, random };
-            (make(seed), storage, attend(door, on_ready, on_recovery))
+            (make(seed), storage, attend(id, door, on_ready, on_recovery))
         });
         Ok(Self { served: served.map_err(CannotStart::Platform)?, storage_cpu })
     }
@@ -276,8 +277,9 @@ impl Host {
     }
 }
 
-/// Does what the machine's answers ask for: opens the door, tells of recovery, ends.
+/// Does what the machine's answers ask for: opens the door, tells of recovery and of connections that it closed, ends.
 fn attend(
+    id: BrokerId,
     door: Door<NodeCall>,
     on_ready: OnReady,
     mut on_recovery: OnRecovery,
@@ -289,6 +291,7 @@ fn attend(
         (None, Err(why)) => _ = writeln!(io::stderr(), "{why}"),
         (None, Ok(())) => {}
     };
+    let mut disconnections = disconnections::Disconnections::default();
     move |answer| match answer {
         NodeAnswer::Ready => {
             door.open();
@@ -297,6 +300,12 @@ fn attend(
         }
         NodeAnswer::Recovering { done, total } => {
             on_recovery(done, total);
+            ControlFlow::Continue(())
+        }
+        NodeAnswer::Disconnected(why) => {
+            if let Some(words) = disconnections.on_closed(Instant::now(), why) {
+                let _ = writeln!(io::stderr(), "broker {id} closed a connection: {words}");
+            }
             ControlFlow::Continue(())
         }
         NodeAnswer::CannotOpen(why) => {

@@ -487,3 +487,15 @@ fn nothing_is_said_on_stderr_by_a_quick_start() {
     stderr.read_to_string(&mut said).unwrap();
     assert_eq!(said, "");
 }
+
+#[test]
+fn a_client_that_speaks_tls_is_told_of_on_stderr() {
+    let mut program = Program::spawn(command(&["--port", "0"]).stderr(Stdio::piped()));
+    let client_hello = [0x16, 3, 1, 2, 0, 1];
+    assert!(program.connect().ask(&client_hello).is_err());
+    let stderr = program.stderr().unwrap();
+    program.stop();
+    let said = std::io::read_to_string(stderr).unwrap();
+    assert!(said.starts_with("broker 1 closed a connection: ") && said.contains("TLS"), "{said}");
+    assert_eq!(said.lines().count(), 1, "{said}");
+}

@@ -115,6 +115,8 @@ impl Observer<SharedNode> for Watch {
         match answer {
             NodeAnswer::Recovering { done, total } => (self.on_recovery)(done, total),
             NodeAnswer::Ready => tell(&mut self.ready, Ok(())),
+            // The page has it from the trace.
+            NodeAnswer::Disconnected(_) => {}
             NodeAnswer::Stopped => return ControlFlow::Break(()),
             NodeAnswer::CannotOpen(why) => {
                 tell(&mut self.opened, Err(why.clone()));

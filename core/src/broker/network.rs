@@ -29,7 +29,7 @@ use super::{
 };
 use crate::{
     config::BrokerConfig,
-    effect::{Effect, Frame, Listener},
+    effect::{Effect, Frame, Listener, NodeAnswer},
     ids::{ConnectionId, RequestId},
     record::Effort,
     sorted::{SortedMap, SortedSet},
@@ -116,7 +116,7 @@ impl Network {
             return self.close(turn, id, CloseReason::TooMany);
         }
         if self.idle_check_at.is_none() {
-            self.idle_check_at = Some(turn.now.monotonic + idle_check(config));
+            self.idle_check_at = idle_max(config).map(|most| turn.now.monotonic + idle_check(most));
         }
     }
 
@@ -151,6 +151,7 @@ impl Network {
         let answered = self.processors[connection.processor as usize].take_responses(id);
         answered.into_iter().for_each(|response| response.send(turn));
         turn.effects.push(Effect::Close { connection: id });
+        turn.effects.push(Effect::Answer(NodeAnswer::Disconnected(why)));
         self.forget(turn, connection, why);
     }
 
@@ -308,13 +309,11 @@ impl Network {
     /// were not read: there nobody would notice that the peer is gone (KAFKA-5587).
     fn close_idle(&mut self, turn: &mut Turn<'_>, config: &BrokerConfig) {
         let now = turn.now.monotonic;
-        if self.idle_check_at.is_none_or(|at| at > now) {
-            return;
-        }
-        self.idle_check_at = (!self.connections.is_empty()).then(|| now + idle_check(config));
+        let due = self.idle_check_at.take_if(|at| *at <= now);
+        let Some(idle_max) = due.and(idle_max(config)) else { return };
+        self.idle_check_at = (!self.connections.is_empty()).then(|| now + idle_check(idle_max));
         let is_idle = |connection: &Connection| {
-            (connection.in_hand() == 0 || connection.is_paused)
-                && now.since(connection.last_active) >= config.connection_idle_max
+            (connection.in_hand() == 0 || connection.is_paused) && now.since(connection.last_active) >= idle_max
         };
         self.close_each(turn, CloseReason::Idle, is_idle);
     }
@@ -364,6 +363,10 @@ impl Network {
     }
 }
 
-fn idle_check(config: &BrokerConfig) -> Duration {
-    (config.connection_idle_max / IDLE_CHECKS).max(IDLE_CHECK_MIN)
+fn idle_max(config: &BrokerConfig) -> Option<Duration> {
+    config.connection_idle_max.0.map(Duration::from_millis)
+}
+
+fn idle_check(idle_max: Duration) -> Duration {
+    (idle_max / IDLE_CHECKS).max(IDLE_CHECK_MIN)
 }

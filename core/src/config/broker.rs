@@ -18,8 +18,8 @@ configs! { BrokerConfig;
     queued_requests_max: u32 = "queued.max.requests", false, "500", positive;
     /// Largest frame that is read.
     request_bytes_max: u32 = "socket.request.max.bytes", false, "104857600", positive;
-    /// A connection silent for this long is closed.
-    connection_idle_max: Duration = "connections.max.idle.ms", false, "600000";
+    /// A connection silent for this many milliseconds is closed.
+    connection_idle_max: Limit = "connections.max.idle.ms", false, "600000";
     /// Partitions of a topic that is created without saying how many.
     partitions_default: i32 = "num.partitions", false, "1", positive;
     /// Replicas of a topic that is created without saying how many.

@@ -179,7 +179,7 @@ impl World {
     fn told(&mut self, index: u32, answer: &NodeAnswer) {
         match answer {
             NodeAnswer::Ready => self.servers[index as usize].is_ready = true,
-            NodeAnswer::Recovering { .. } => {}
+            NodeAnswer::Recovering { .. } | NodeAnswer::Disconnected(_) => {}
             NodeAnswer::Stopped => {
                 // It may have committed, and said so, in its last turn.
                 self.examine();

@@ -358,7 +358,7 @@ fn shrink_config(config: &mut BrokerConfig, rng: &mut Rng) {
         config.request_bytes_max = 2_000 + rng.below(10_000) as u32;
     }
     if rng.below(3) == 0 {
-        config.connection_idle_max = Duration::from_millis(500 + rng.below(20_000));
+        config.connection_idle_max = Limit(Some(500 + rng.below(20_000)));
     }
     if rng.below(3) == 0 {
         config.retention_bytes = Limit(Some(5_000 + rng.below(200_000)));

@@ -226,6 +226,8 @@ impl<M: Machine<Call = NodeCall, Answer = NodeAnswer>> Driven<M> {
             NodeAnswer::Recovering { done, total } => self.sum(10, done ^ total.rotate_left(32), &[]),
             NodeAnswer::Stopped => self.sum(11, 0, &[]),
             NodeAnswer::CannotOpen(_) => self.sum(12, 0, &[]),
+            // The trace has it.
+            NodeAnswer::Disconnected(_) => {}
         }
         self.told.push(answer);
     }

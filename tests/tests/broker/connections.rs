@@ -265,6 +265,14 @@ fn a_silent_connection_is_closed_and_one_that_waits_is_not() {
     assert!(closed_because(&broker).ends_with(&[CloseReason::Idle]));
 }
 
+#[test]
+fn a_silent_connection_stays_where_there_is_no_limit() {
+    let mut broker = start(configured(&[("connections.max.idle.ms", "-1")]));
+    broker.open(1);
+    broker.wait(3_600_000);
+    assert!(!broker.is_closed(1));
+}
+
 /// Its peer may be long gone.
 #[test]
 fn a_connection_that_is_not_read_is_silent() {

@@ -96,8 +96,10 @@ impl Stage {
 
     /// The one answer that was written, past its length, correlation and empty tags. `None`: the connection was closed.
     fn answer(&mut self, connection: ConnectionId) -> Option<Bytes> {
+        let told = self.effects.pop_if(|effect| matches!(effect, Effect::Answer(_)));
         let effect = self.effects.pop().expect("something was done");
         assert!(self.effects.is_empty(), "{effect:?} and {:?}", self.effects);
+        assert_eq!(told.is_some(), matches!(effect, Effect::Close { .. }), "its operator is told why it closes");
         match effect {
             Effect::Write { connection: to, frame } if to == connection => {
                 let frame = frame.to_bytes();
