@@ -57,7 +57,10 @@ export async function moveReplicas(
   replicas: number[],
 ): Promise<void> {
   const topics = [{ name, partitions: [{ partition, replicas }] }];
-  const answer = await ask(cluster, AlterPartitionReassignments, { topics, timeoutMs: TIMEOUT_MS });
+  const move = () => ask(cluster, AlterPartitionReassignments, { topics, timeoutMs: TIMEOUT_MS });
+  let answer = await move();
+  // A controller that has resigned does not know whether it counts. The next one does, and to it the same move is no news.
+  if (nameOf(answer.errorCode) === 'NOT_CONTROLLER') answer = await move();
   [answer, ...answer.topics.flatMap(({ partitions }) => partitions)].forEach(check);
 }
 

@@ -3,6 +3,7 @@ import { addPartitions, moveReplicas } from '../../src/internal/administration.j
 import type { RunningCluster } from '../../src/internal/cluster.js';
 import * as apis from '../../src/internal/wire/apis.js';
 import { Asking, Disconnected } from '../../src/internal/wire/asking.js';
+import { persistently } from '../../src/internal/wire/persistently.js';
 import { int16, int32, int64, int8, Reader, uint16, Unfit, Writer } from '../../src/internal/wire/types.js';
 import answers from '../console/fixtures/answers.json' with { type: 'json' };
 import { replaying } from '../console/replay.js';
@@ -69,4 +70,12 @@ test('a silent broker is given up, though not within the 30 s that a request may
   expect(failed).not.toHaveBeenCalled();
   await vi.advanceTimersByTimeAsync(5_000);
   expect(failed).toHaveBeenCalledWith(expect.any(Disconnected));
+});
+
+test('tries that take half a minute each end in a time-out after two', async () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const ask = vi.fn(() => new Promise((_, fail) => setTimeout(fail, 30_000, new Disconnected())));
+  const [thrown] = await Promise.all([persistently(ask).catch(String), vi.runAllTimersAsync()]);
+  expect([ask.mock.calls.length, thrown]).toEqual([2, expect.stringContaining('TimeoutException')]);
 });

@@ -1,11 +1,11 @@
 /** What several commands ask of the cluster. */
 
-import { sleep } from './sleep.js';
 import { wholly } from './expression.js';
-import { Disconnected, type Asking } from '../wire/asking.js';
+import type { Asking } from '../wire/asking.js';
 import { DescribeConfigs, FindCoordinator, ListOffsets, Metadata } from '../wire/apis.js';
 import { NO_ID, type Of } from '../wire/types.js';
-import { check, isPassing, thrownOf, UNKNOWN_TOPIC } from '../wire/errors.js';
+import { check, LEADER_NOT_AVAILABLE, thrownOf, UNKNOWN_TOPIC } from '../wire/errors.js';
+import { persistently } from '../wire/persistently.js';
 
 export type TopicMetadata = Of<(typeof Metadata)['answer']>['topics'][number];
 export type Config = Of<(typeof DescribeConfigs)['answer']>['results'][number]['configs'][number];
@@ -16,23 +16,9 @@ export interface TopicPartition {
 }
 
 export const TIMEOUT_MS = 30_000;
-const TRIES_MAX = 8;
 
 /** Kafka's numbers of what has configs. */
 export const RESOURCES = { topic: 2, broker: 4, group: 32 } as const;
-
-/** Asks again while a leader, a coordinator or a controller is being found. */
-export async function persistently<T>(ask: () => Promise<T>, signal?: AbortSignal): Promise<T> {
-  for (let tries = 1; ; tries++) {
-    try {
-      return await ask();
-    } catch (error) {
-      signal?.throwIfAborted();
-      if (tries === TRIES_MAX || !(isPassing(error) || error instanceof Disconnected)) throw error;
-      await sleep(100 * 2 ** Math.min(tries, 4));
-    }
-  }
-}
 
 export function metadata(asking: Asking, names: readonly string[] | null = null) {
   return persistently(() => metadataOnce(asking, names));
@@ -97,6 +83,7 @@ export interface FoundOffset extends TopicPartition {
 export async function offsetsAt(
   asking: Asking,
   partitions: readonly (TopicPartition & { at: bigint })[],
+  leaderless: 'awaited' | 'left out' = 'awaited',
 ): Promise<FoundOffset[]> {
   if (partitions.length === 0) return [];
   return persistently(async () => {
@@ -106,8 +93,8 @@ export async function offsetsAt(
       const known = topics.find(({ name }) => name === asked.topic);
       const leader = known?.partitions.find(({ partition }) => partition === asked.partition)?.leader;
       if (leader === undefined) throw thrownOf(known?.errorCode || UNKNOWN_TOPIC);
-      if (leader < 0) throw thrownOf(5);
-      byLeader.set(leader, [...(byLeader.get(leader) ?? []), asked]);
+      if (leader >= 0) byLeader.set(leader, [...(byLeader.get(leader) ?? []), asked]);
+      else if (leaderless === 'awaited') throw thrownOf(LEADER_NOT_AVAILABLE);
     }
     const found = await Promise.all([...byLeader].map(([leader, asked]) => offsetsOf(asking, leader, asked)));
     return found.flat();
@@ -152,9 +139,4 @@ export async function atCoordinator<T>(
     coordinators.forEach(check);
     return ask(coordinators[0]!);
   });
-}
-
-/** For what is not asked twice. */
-export function coordinatorOf(asking: Asking, group: string): Promise<Coordinator> {
-  return atCoordinator(asking, group, async found => found);
 }

@@ -19,6 +19,8 @@ export type Note =
   | 'version'
   | 'reading'
   | 'written'
+  | 'waiting'
+  | 'broken-off'
   | 'missing';
 
 /** A terminal's two streams and its keyboard. What is said is text of anybody: whoever shows it escapes it. */

@@ -68,7 +68,9 @@ export async function run([name = '', ...words]: readonly string[], around: Arou
   const ended = command
     .run(words, heardUntil(over.signal, around), over.signal)
     .catch((error: unknown) => failed(error, command, around));
-  return Promise.race([ended, interrupted]);
+  const code = await Promise.race([ended, interrupted]);
+  if (over.signal.aborted) around.note('broken-off', '');
+  return code;
 }
 
 /** What a command says after its end would seem to be of the next one. */

@@ -125,7 +125,7 @@ export class Shell extends Changing {
     const running = { interrupting: new AbortController(), input: new Typed(given, () => this.changed()) };
     this.#running = running;
     this.changed();
-    const asking = new Asking(this.cluster);
+    const asking = new Asking(this.cluster, () => this.#say('note', '', 'waiting'));
     const around: Around = {
       asking,
       clients: this.cluster.client,

@@ -20,13 +20,19 @@ export class Disconnected extends Thrown {
 const CLIENT_ID = 'console';
 /** A little more than any request gives its broker. */
 const PATIENCE_MS = 35_000;
+/** No healthy cluster takes so long. */
+const SLOW_MS = 5_000;
 const ANSWER_MAX = 100 << 20;
 
 export class Asking {
   readonly #wires = new Map<number, Promise<Wire>>();
   #isClosed = false;
 
-  constructor(private readonly door: Door) {}
+  /** `onSlow` is called once, while the first question waits that takes long. */
+  constructor(
+    private readonly door: Door,
+    private onSlow?: (() => void) | undefined,
+  ) {}
 
   /** To that broker; to whichever runs if none is named. Rejects with `Disconnected` where that is gone, or silent for long. */
   async ask<Q, A>(api: Api<Q, A>, question: Q, broker = -1): Promise<A> {
@@ -41,6 +47,10 @@ export class Asking {
       );
       this.#wires.set(broker, opening);
     }
+    const slow = setTimeout(() => {
+      if (!this.#isClosed) this.onSlow?.();
+      this.onSlow = undefined;
+    }, SLOW_MS);
     try {
       return await (await opening).ask(api, question);
     } catch (error) {
@@ -51,6 +61,8 @@ export class Asking {
       );
       // Who has closed it does not want to hear that the broker has gone.
       throw this.#isClosed ? new Error('nobody asks any more') : error;
+    } finally {
+      clearTimeout(slow);
     }
   }
 

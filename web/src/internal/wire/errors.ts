@@ -98,6 +98,8 @@ const ERRORS: Record<number, [name: string, exception: string, message: string]>
 };
 
 export const UNKNOWN_TOPIC = 3;
+export const LEADER_NOT_AVAILABLE = 5;
+export const REQUEST_TIMED_OUT = 7;
 export const GROUP_ID_NOT_FOUND = 69;
 export const ELECTION_NOT_NEEDED = 84;
 /** A leader, coordinator or controller that is being found: asking again helps. */
@@ -111,6 +113,11 @@ export function thrownOf(code: number, words?: string | null): Thrown {
 /** Throws what a broker answered, unless that is 0. */
 export function check({ errorCode, errorMessage }: { errorCode: number; errorMessage?: string | null }): void {
   if (errorCode !== 0) throw thrownOf(errorCode, errorMessage);
+}
+
+/** Throws only where asking again helps: any other code is an answer. */
+export function checkNotPassing(answer: { errorCode: number; errorMessage?: string | null }): void {
+  if (PASSING.includes(answer.errorCode)) check(answer);
 }
 
 export function isPassing(error: unknown): boolean {

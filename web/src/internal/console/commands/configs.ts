@@ -1,11 +1,13 @@
 /** `kafka-configs`, for what has configs of its own here: topics, brokers and groups. */
 
-import { configsOf, metadata, persistently, RESOURCES, type Config } from '../cluster.js';
+import { configsOf, metadata, RESOURCES, type Config } from '../cluster.js';
 import type { Around, Command } from '../command.js';
 import { Absent, COMMON, oneOf, parse, type Flags, type Options } from '../flags.js';
 import { illegalArgument, Misused } from '../thrown.js';
-import { IncrementalAlterConfigs, ListConfigResources, ListGroups } from '../../wire/apis.js';
+import { allGroups } from './groups/seen.js';
+import { IncrementalAlterConfigs, ListConfigResources } from '../../wire/apis.js';
 import { check, Thrown } from '../../wire/errors.js';
+import { persistently } from '../../wire/persistently.js';
 
 const TYPES = ['topics', 'brokers', 'groups'] as const;
 const OTHERS = ['clients', 'users', 'broker-loggers', 'ips', 'client-metrics'];
@@ -161,13 +163,9 @@ async function namesOf(type: Type, asking: Around['asking']): Promise<string[]> 
       ? brokers.map(({ nodeId }) => String(nodeId)).sort()
       : topics.flatMap(({ name }) => name ?? []).sort();
   }
-  const { brokers } = await metadata(asking, []);
-  const answers = await Promise.all(
-    brokers.map(({ nodeId }) => asking.ask(ListGroups, { states: [], types: [] }, nodeId)),
-  );
+  const ids = (await allGroups(asking)).map(({ id }) => id);
   // A group may have configs before it has members.
   const { resources } = await asking.ask(ListConfigResources, { types: [RESOURCES.group] });
-  const ids = answers.flatMap(({ groups }) => groups.map(({ id }) => id));
   return [...new Set([...ids, ...resources.map(({ name }) => name)])].sort();
 }
 

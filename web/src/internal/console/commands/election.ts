@@ -6,6 +6,7 @@ import { COMMON, parse, type Flags } from '../flags.js';
 import { Misused } from '../thrown.js';
 import { ElectLeaders } from '../../wire/apis.js';
 import { check, ELECTION_NOT_NEEDED, Thrown, thrownOf } from '../../wire/errors.js';
+import { persistently } from '../../wire/persistently.js';
 
 const FLAGS = {
   'election-type': { takes: 'TYPE', proposes: ['preferred', 'unclean'] },
@@ -39,12 +40,16 @@ export const election: Command = {
     const partition = options.number('partition');
     if (topic !== undefined && partition === undefined) throw new Misused('Missing required option(s): partition');
     if (isAll && partition !== undefined) throw new Misused('Option partition is only allowed if topic is used');
-    const answer = await asking.ask(ElectLeaders, {
+    const question = {
       electionType: TYPES.indexOf(type),
       topics: topic === undefined ? null : [{ topic, partitions: [partition!] }],
       timeoutMs: TIMEOUT_MS,
+    };
+    const answer = await persistently(async () => {
+      const answer = await asking.ask(ElectLeaders, question);
+      check(answer);
+      return answer;
     });
-    check(answer);
     const results = answer.topics.flatMap(({ topic, partitions }) =>
       partitions.map(each => ({ ...each, name: `${topic}-${each.partition}` })),
     );

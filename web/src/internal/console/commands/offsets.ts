@@ -5,7 +5,7 @@ import type { Command } from '../command.js';
 import { wholly, type Effort } from '../expression.js';
 import { COMMON, parse, type Flags, type Options } from '../flags.js';
 import { illegalArgument } from '../thrown.js';
-import { Thrown } from '../../wire/errors.js';
+import { LEADER_NOT_AVAILABLE, Thrown, thrownOf } from '../../wire/errors.js';
 
 const FLAGS = {
   topic: { takes: 'NAME', proposes: 'topic' },
@@ -42,9 +42,13 @@ export const offsets: Command = {
         .flatMap(({ name, partitions }) => partitions.map(({ partition }) => ({ topic: name ?? '', partition, at })))
         .filter(isMeant);
       if (asked.length === 0) throw illegalArgument('Could not match any topic-partitions with the specified filters');
-      const found = await offsetsAt(asking, asked);
+      const found = await offsetsAt(asking, asked, 'left out');
       // As the tool sorts them: partition 10 stands before 2.
       const order = (each: TopicPartition) => `${each.topic}\0${each.partition}`;
+      // Differs from the tool, which waits for their leaders first, and then tells of a time-out.
+      const [led, why] = [new Set(found.map(order)), thrownOf(LEADER_NOT_AVAILABLE)];
+      for (const { topic, partition } of asked.filter(each => !led.has(order(each))))
+        err(`Skip getting offsets for topic-partition ${topic}-${partition} due to error: ${why}`);
       for (const each of found.sort((one, other) => (order(one) < order(other) ? -1 : 1)))
         if (each.offset >= 0n) out(`${each.topic}:${each.partition}:${each.offset}`);
       return 0;

@@ -1,12 +1,12 @@
 /** `kafka-metadata-quorum`. */
 
-import { persistently } from '../cluster.js';
 import type { Command } from '../command.js';
 import { Absent, parse, type Flags } from '../flags.js';
 import { Misused } from '../thrown.js';
 import { DescribeQuorum, Metadata } from '../../wire/apis.js';
 import { NO_ID, type Of } from '../../wire/types.js';
 import { check } from '../../wire/errors.js';
+import { persistently } from '../../wire/persistently.js';
 
 const FLAGS = {
   status: {},

@@ -2,13 +2,14 @@
 
 import type { Around, Command } from '../command.js';
 import { logged } from '../command.js';
-import { persistently, TIMEOUT_MS, topicsLike, type TopicMetadata } from '../cluster.js';
+import { TIMEOUT_MS, topicsLike, type TopicMetadata } from '../cluster.js';
 import { apart, COMMON, need, oneOf, parse, type Flags, type Options } from '../flags.js';
 import { illegalArgument, Misused } from '../thrown.js';
 import { CreatePartitions, CreateTopics, DeleteTopics } from '../../wire/apis.js';
 import { NO_ID } from '../../wire/types.js';
 import { describe } from './topics/describe.js';
 import { check, Thrown } from '../../wire/errors.js';
+import { persistently } from '../../wire/persistently.js';
 
 const FLAGS = {
   list: {},

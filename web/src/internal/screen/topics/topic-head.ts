@@ -84,7 +84,7 @@ export class TopicHead extends Screen {
           <span>${text('topic.move.to')}</span>
           <input name="replicas" pattern="\\s*[0-9]+(\\s*,\\s*[0-9]+)*\\s*" placeholder="2, 3" autocomplete="off" required />
         </label>
-        <button>${text('topic.move')}</button>
+        <button @click=${once}>${text('topic.move')}</button>
       </form>
       <button class="danger" id="delete-topic" @click=${() => this.#delete(topic)}>${text('topic.delete')}</button>
     </div>`;

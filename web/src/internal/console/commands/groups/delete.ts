@@ -1,19 +1,22 @@
 /** `kafka-consumer-groups --delete` and `--delete-offsets`. */
 
-import { coordinatorOf, metadata } from '../../cluster.js';
+import { atCoordinator, metadata } from '../../cluster.js';
 import type { Around } from '../../command.js';
 import { DeleteGroups, OffsetDelete } from '../../../wire/apis.js';
 import type { GroupOptions } from '../groups.js';
 import { chosen } from './seen.js';
 import { partitionsNamed } from './scope.js';
-import { check, thrownOf, UNKNOWN_TOPIC } from '../../../wire/errors.js';
+import { check, checkNotPassing, thrownOf, UNKNOWN_TOPIC } from '../../../wire/errors.js';
 
 export async function remove(options: GroupOptions, { asking, out }: Around): Promise<void> {
   const done: string[] = [];
   const failed: string[] = [];
   for (const id of await chosen(asking, options.all('group'), options.has('all-groups'))) {
-    const { nodeId } = await coordinatorOf(asking, id);
-    const { errorCode, errorMessage } = (await asking.ask(DeleteGroups, { groups: [id] }, nodeId)).results[0]!;
+    const { errorCode, errorMessage } = await atCoordinator(asking, id, async ({ nodeId }) => {
+      const { results } = await asking.ask(DeleteGroups, { groups: [id] }, nodeId);
+      results.forEach(checkNotPassing);
+      return results[0]!;
+    });
     if (errorCode === 0) done.push(`'${id}'`);
     else failed.push(`* Group '${id}' could not be deleted due to: ${thrownOf(errorCode, errorMessage)}`);
   }
@@ -26,22 +29,18 @@ export async function remove(options: GroupOptions, { asking, out }: Around): Pr
 export async function removeOffsets(options: GroupOptions, { asking, out }: Around): Promise<void> {
   const group = options.all('group').at(-1)!;
   const { topics } = await metadata(asking);
-  const { nodeId } = await coordinatorOf(asking, group);
   const wanted = partitionsNamed(options.all('topic'), topics);
   const known = wanted.filter(({ isThere }) => isThere);
   const names = [...new Set(known.map(({ topic }) => topic))];
-  const answer = await asking.ask(
-    OffsetDelete,
-    {
-      group,
-      topics: names.map(name => ({
-        name,
-        partitions: known.filter(({ topic }) => topic === name).map(({ partition }) => ({ partition })),
-      })),
-    },
-    nodeId,
-  );
-  check(answer);
+  const asked = names.map(name => ({
+    name,
+    partitions: known.filter(({ topic }) => topic === name).map(({ partition }) => ({ partition })),
+  }));
+  const answer = await atCoordinator(asking, group, async ({ nodeId }) => {
+    const answer = await asking.ask(OffsetDelete, { group, topics: asked }, nodeId);
+    check(answer);
+    return answer;
+  });
   const codes = new Map(
     answer.topics.flatMap(({ name, partitions }) =>
       partitions.map(({ partition, errorCode }) => [`${name} ${partition}`, errorCode] as const),

@@ -122,6 +122,7 @@ async function offsets(group: SeenGroup, isVerbose: boolean, around: Around): Pr
   const ends = await offsetsAt(
     asking,
     all.map(({ topic, partition }) => ({ topic, partition, at: LATEST })),
+    'left out',
   );
   const same = ({ topic, partition }: TopicPartition) => {
     return (other: TopicPartition) => other.topic === topic && other.partition === partition;

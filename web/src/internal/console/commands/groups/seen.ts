@@ -1,10 +1,11 @@
 /** Groups as their coordinators tell them, whichever protocol their members speak. */
 
-import { atCoordinator, metadataOnce, persistently, type TopicPartition } from '../../cluster.js';
+import { atCoordinator, metadataOnce, type TopicPartition } from '../../cluster.js';
 import type { Asking } from '../../../wire/asking.js';
 import { ConsumerGroupDescribe, DescribeGroups, ListGroups, OffsetFetch } from '../../../wire/apis.js';
 import { int16, int32, plainArray, plainString, plainStruct, Reader, type Of } from '../../../wire/types.js';
 import { check, GROUP_ID_NOT_FOUND } from '../../../wire/errors.js';
+import { persistently } from '../../../wire/persistently.js';
 
 export interface SeenMember {
   id: string;
@@ -33,16 +34,22 @@ const ASSIGNMENT = plainStruct({
   topics: plainArray(plainStruct({ topic: plainString, partitions: plainArray(int32) })),
 });
 
-export async function listed(asking: Asking) {
+/** Of any kind. */
+export function allGroups(asking: Asking) {
   // The groups of a broker that has gone are others' once it is no longer named.
-  const answers = await persistently(async () => {
+  return persistently(async () => {
     const { brokers } = await metadataOnce(asking, []);
-    return Promise.all(brokers.map(({ nodeId }) => asking.ask(ListGroups, { states: [], types: [] }, nodeId)));
+    const answers = await Promise.all(
+      brokers.map(({ nodeId }) => asking.ask(ListGroups, { states: [], types: [] }, nodeId)),
+    );
+    answers.forEach(check);
+    return answers.flatMap(({ groups }) => groups);
   });
-  answers.forEach(check);
-  return answers
-    .flatMap(({ groups }) => groups)
-    .filter(({ protocolType }) => protocolType === 'consumer' || protocolType === '');
+}
+
+/** Those of consumers. */
+export async function listed(asking: Asking) {
+  return (await allGroups(asking)).filter(({ protocolType }) => protocolType === 'consumer' || protocolType === '');
 }
 
 export async function described(asking: Asking, id: string): Promise<SeenGroup> {

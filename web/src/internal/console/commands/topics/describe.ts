@@ -1,12 +1,13 @@
 /** `kafka-topics --describe`: a line for each topic, and one for each of its partitions. */
 
-import { configsOf, metadata, persistently, TIMEOUT_MS, type Config } from '../../cluster.js';
+import { configsOf, metadata, TIMEOUT_MS, type Config } from '../../cluster.js';
 import type { Around } from '../../command.js';
 import { illegalArgument } from '../../thrown.js';
 import { DescribeTopicPartitions, ListPartitionReassignments } from '../../../wire/apis.js';
 import type { Of } from '../../../wire/types.js';
 import { existing, type TopicOptions } from '../topics.js';
 import { check } from '../../../wire/errors.js';
+import { persistently } from '../../../wire/persistently.js';
 
 type Topic = Of<(typeof DescribeTopicPartitions)['answer']>['topics'][number];
 type Partition = Topic['partitions'][number];
@@ -112,10 +113,11 @@ async function described(options: TopicOptions, asking: Around['asking']): Promi
 }
 
 async function reassignmentsOf(asking: Around['asking']): Promise<Map<string, Reassignment>> {
-  const answer = await persistently(() =>
-    asking.ask(ListPartitionReassignments, { timeoutMs: TIMEOUT_MS, topics: null }),
-  );
-  check(answer);
+  const answer = await persistently(async () => {
+    const answer = await asking.ask(ListPartitionReassignments, { timeoutMs: TIMEOUT_MS, topics: null });
+    check(answer);
+    return answer;
+  });
   return new Map(
     answer.topics.flatMap(({ name, partitions }) =>
       partitions.map(each => [`${name} ${each.partition}`, each] as const),
