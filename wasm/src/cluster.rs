@@ -66,7 +66,7 @@ pub trait Listener {
     /// Starts a broker in a Worker of its own, whose way to the router here is `port`: kept with an `Elsewhere` once its
     /// recovery is over.
     fn launch(&self, _place: &JsValue, _port: MessagePort, _on_recovery: OnRecovery) -> Promise {
-        Promise::reject(&Refusal::new("no-storage", "there are no Workers here").into())
+        Promise::reject(&Refusal::new("no-engine", "there are no Workers here").into())
     }
 }
 
@@ -122,7 +122,7 @@ impl Cluster {
         listener: Rc<dyn Listener>,
         staged: Option<Staged>,
     ) -> Result<Self, Refusal> {
-        let world = World::new().map_err(|why| Refusal::new("no-storage", format!("{why:?}")))?;
+        let world = World::new().map_err(|why| Refusal::new("no-engine", format!("{why:?}")))?;
         let Opened { shelf, storages, lock } = door::open(&options, staged).await?;
         let (brokers, cluster_id) = (storages.len() as u16, home::cluster_id(&storages).await);
         let emptied = emptied::find(&storages).await?;
@@ -235,23 +235,21 @@ impl Cluster {
     pub(crate) fn for_clients(&self) -> Result<(&World, Vec<Address>), Refusal> {
         let seats = self.0.seats()?;
         // A client waits for the first that takes its connection, as one that is paused does.
-        let first = seats.iter().position(|seat| seat.is_worth_asking());
+        let best = self.best_informed(&seats);
+        let first = seats.iter().position(|seat| best.iter().any(|best| best.id == seat.id));
         let mut bootstrap: Vec<Address> = seats.iter().map(|seat| client_address(seat.id)).collect();
         bootstrap.swap(0, first.unwrap_or(0));
         Ok((&self.0.home.world, bootstrap))
     }
 
-    /// Raw bytes to that broker, as any client sends them; where none is named, each time to the next one that runs, and to one
-    /// that is paused or cut off only where there is no other.
+    /// Raw bytes to that broker, as any client sends them; where none is named, each time to the next of the best informed.
     pub async fn connect(&self, broker: Option<i32>) -> Result<Wire, Refusal> {
-        let mut seats = self.0.seats()?;
+        let seats = self.0.seats()?;
         if let Some(id) = broker {
             let wire = self.0.home.world.router.dial(&client_address(BrokerId(id))).await;
             return wire.ok_or_else(|| Refusal::new("closed", format!("nobody listens at broker {id}")));
         }
-        if seats.iter().any(|seat| seat.is_worth_asking()) {
-            seats.retain(|seat| seat.is_worth_asking());
-        }
+        let seats = self.best_informed(&seats);
         let first = self.0.next_seat.replace(self.0.next_seat.get().wrapping_add(1));
         for index in 0..seats.len() {
             let seat = &seats[first.wrapping_add(index) % seats.len()];

@@ -3,7 +3,7 @@
 //! A lock goes with its holder, however that ends. A page that was just reloaded may come before its former self is
 //! quite gone, so that a lock in use is asked for a moment longer.
 
-use std::{cell::RefCell, pin::pin, rc::Rc, time::Duration};
+use std::{cell::RefCell, pin::pin, time::Duration};
 
 use futures::{
     channel::oneshot,
@@ -42,7 +42,7 @@ impl WebLock {
     /// `None`: somebody else has held it for as long as `patience`.
     ///
     /// # Errors
-    /// This page has no Web Locks.
+    /// This page has no Web Locks, or is refused them, as where site data is blocked.
     pub async fn take(name: &str, patience: Duration) -> Result<Option<Self>, JsValue> {
         let (granted, is_granted) = oneshot::channel();
         let granted = RefCell::new(Some(granted));
@@ -59,14 +59,13 @@ impl WebLock {
         let (options, controller) = (js_sys::Object::new(), AbortController::new()?);
         js_sys::Reflect::set(&options, &"signal".into(), &controller.signal())?;
         let held = manager()?.request(name, &options, callback.as_ref().unchecked_ref())?;
-        // Rejected where it was given up. The callback lives for as long as the platform may call it.
-        let callback = Rc::new(callback);
+        // Rejected where it was given up or refused. The callback lives for as long as the platform may call it.
         spawn_local(async move {
             let _ = JsFuture::from(held).await;
             drop(callback);
         });
         match select(is_granted, pin!(clock::patience(patience))).await {
-            Either::Left((granted, _)) => Ok(granted.ok()),
+            Either::Left((granted, _)) => granted.map(Some).map_err(|_| JsValue::UNDEFINED),
             Either::Right(((), is_granted)) => {
                 controller.abort();
                 drop(is_granted);

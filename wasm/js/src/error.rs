@@ -12,7 +12,7 @@ use wasm_bindgen::JsValue;
 use crate::value::{from_js, to_js};
 
 /// Words of our own that a broker in another Worker refuses with.
-const OWN: [&str; 6] = ["cannot-open", "closed", "gone", "in-use", "no-room", "no-storage"];
+const OWN: [&str; 7] = ["cannot-open", "closed", "gone", "in-use", "no-engine", "no-room", "no-storage"];
 
 /// The fields of the page's `OttlaError`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]

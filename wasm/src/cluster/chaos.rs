@@ -1,6 +1,8 @@
 //! What a cluster can be put through while it runs: links that are cut or slow, and what a broker suffers by itself. One
 //! that starts again finds it as it is.
 
+use std::rc::Rc;
+
 use ottla_core::ids::BrokerId;
 use ottla_js::{
     error::Refusal,
@@ -93,6 +95,15 @@ impl Cluster {
     pub(super) fn set_troubles(&self, seat: &Seat, troubles: Troubles) -> Result<(), Refusal> {
         seat.troubles.set(troubles);
         self.steer_client()
+    }
+
+    /// Those worth asking, if there are any, and of them those at no cut link, if there are any: at its other end may be the controller.
+    pub(super) fn best_informed<'a>(&self, seats: &'a [Rc<Seat>]) -> Vec<&'a Rc<Seat>> {
+        let links = self.0.links.borrow();
+        let is_at_cut = |id| links.iter().any(|&(from, to, fault)| fault == Fault::Cut && (from == id || to == id));
+        let rank = |seat: &Rc<Seat>| seat.is_worth_asking().then(|| !is_at_cut(seat.id));
+        let best = seats.iter().filter_map(rank).max();
+        seats.iter().filter(|seat| rank(seat) == best).collect()
     }
 
     /// After a broker has begun or ended, too: one that is cut off is better than none.

@@ -51,7 +51,7 @@ pub async fn lock(name: &str) -> Result<WebLock, Refusal> {
 }
 
 async fn lock_within(name: &str, patience: Duration) -> Result<WebLock, Refusal> {
-    let without = |_| Refusal::new("no-storage", "this page has no Web Locks, which keep two tabs apart");
+    let without = |_| Refusal::new("no-storage", "This page gets no Web Locks, which keep two tabs apart");
     let lock = WebLock::take(&format!("ottla-cluster-{name}"), patience).await.map_err(without)?;
     lock.ok_or_else(|| Refusal::new("in-use", format!("`{name}` is open in another tab")))
 }

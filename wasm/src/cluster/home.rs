@@ -69,7 +69,7 @@ pub async fn start_apart(
     port: MessagePort,
     on_recovery: OnRecovery,
 ) -> Result<Rc<Broker>, Refusal> {
-    let world = World::new().map_err(|why| Refusal::new("no-storage", format!("{why:?}")))?;
+    let world = World::new().map_err(|why| Refusal::new("no-engine", format!("{why:?}")))?;
     world.router.join(None, port);
     let database = &place.database;
     // Until the Worker before is quite gone, it may still write.

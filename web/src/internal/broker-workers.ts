@@ -37,7 +37,7 @@ export class BrokerWorkers {
     return {
       launch: async (place, port, onProgress) => {
         const engine = await (spare.shift() ?? this.#ask());
-        if (!engine) throw { code: 'no-storage', retriable: true, detail: 'no Worker could be started' };
+        if (!engine) throw { code: 'no-engine', retriable: true, detail: 'no Worker could be started' };
         try {
           await engine.call('openBroker', [options, place, port], { onProgress, transfer: [port] });
         } catch (error) {

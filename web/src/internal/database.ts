@@ -45,6 +45,7 @@ export async function removeCluster(name: string): Promise<void> {
     });
   } catch (error) {
     if (error instanceof OttlaError) throw error;
+    if (!signal.aborted) throw new OttlaError('no-storage', String(error));
     throw new OttlaError('in-use', `'${name}' is open in another tab`);
   }
 }

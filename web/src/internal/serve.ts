@@ -189,8 +189,12 @@ class Serving {
 
   async #load(module: unknown, source: unknown): Promise<void> {
     const onPanic = (text: string) => this.#panicked(text);
-    if (module === 'lab') this.#nativeLabs = await loadNativeLabs(source, onPanic);
-    else this.native = await loadNative(source, onPanic);
+    try {
+      if (module === 'lab') this.#nativeLabs = await loadNativeLabs(source, onPanic);
+      else this.native = await loadNative(source, onPanic);
+    } catch (why) {
+      throw { ...refusedOf(why), code: 'no-engine' };
+    }
   }
 
   async #start(

@@ -75,7 +75,7 @@ export class Session extends Changing {
 
   constructor(
     readonly door: ClusterDoor,
-    readonly options: ClusterOptions = {},
+    private options: ClusterOptions = {},
   ) {
     super();
     this.#options = options;
@@ -112,6 +112,12 @@ export class Session extends Changing {
     const [own, given] = [this.#starting.signal, this.options.signal];
     const signal = given ? AbortSignal.any([own, given]) : own;
     await this.#begin(onRecovery => this.door.start({ ...this.#options, open, onRecovery, signal }));
+  }
+
+  /** For who gets no storage, and at their wish only. It stays so until the page is loaded again. */
+  async startInMemory(): Promise<void> {
+    this.#options = this.options = { ...this.options, storage: 'memory' };
+    await this.start();
   }
 
   /** Gives up the cluster's lock at once, as a tab does that is closed. True if it had one, and is to `start` again. */

@@ -243,7 +243,7 @@ export class Cluster implements AsyncDisposable {
     return Array.from({ length: this.brokers }, (_, index) => `broker-${index + 1}:9092`);
   }
 
-  /** To that broker, or to whichever runs. */
+  /** To that broker, or to one that runs; to one that is paused or at a cut link only for want of another. */
   async connect(broker?: number): Promise<Connection> {
     return new RawConnection(this.#engine, (await this.#engine.call('connect', [broker])) as number);
   }

@@ -78,6 +78,22 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
     expect(await tab.text('.produce header code')).toBe('u');
   });
 
+  test('a producer that did not get its transactional id can try again', async () => {
+    await tab.look(`
+      const producers = Object.getPrototypeOf(new ottla.cluster.client.Kafka().producer());
+      const { initTransactions } = producers;
+      producers.initTransactions = async () => {
+        producers.initTransactions = initTransactions;
+        throw { code: 'REQUEST_TIMED_OUT', exception: 'TimeoutException' };
+      };`);
+    await tab.show('transactions');
+    await tab.click('#start-producer');
+    await tab.has('.writer .failure', 'TimeoutException');
+    await tab.tabTo('[data-step=init]', 'back');
+    await tab.driver.press('Enter');
+    await tab.has('.writer[data-stage=ready]');
+  });
+
   test('nothing is reset or deleted while it is exported', async () => {
     await tab.show('storage');
     await hold('export');

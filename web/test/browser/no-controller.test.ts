@@ -51,7 +51,10 @@ test('without any broker the list says that it is old, and is new when they are 
   await tab.screenshot('no-broker');
   await tab.look(`globalThis.asked = ottla.cluster.topics()`);
   await tab.click('#unserved a');
-  for (const id of [1, 2, 3]) await tab.click(`#member-${id} .primary`);
+  await tab.click('#member-1 .primary');
+  await tab.has('#member-1 .member-state', 'waits for a controller');
+  await tab.screenshot('started-alone');
+  for (const id of [2, 3]) await tab.click(`#member-${id} .primary`);
   // As the banner has said.
   expect(await tab.look(`return (await asked).map(({ name }) => name)`)).toContain('lone');
   await tab.show('topics');

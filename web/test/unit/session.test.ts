@@ -132,6 +132,15 @@ test('a cluster in memory takes no stored one along, and is not ended for an imp
   await session.delete();
 });
 
+test('who has chosen memory stays there over a reset, and what is stored is not deleted for it', async () => {
+  const door = new FakeDoor();
+  door.refusals.push(new FakeError('no-storage'));
+  const { session } = await started(door);
+  await session.startInMemory();
+  await session.reset();
+  expect([door.started.map(({ options }) => options.storage), door.deleted]).toEqual([['memory', 'memory'], []]);
+});
+
 test('a file that is refused leaves the cluster as it was', async () => {
   const { session, door } = await started();
   door.refusals.push(new FakeError('bad-file', 'no ottla.json'));

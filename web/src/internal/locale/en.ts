@@ -13,11 +13,12 @@ export const en = {
   'home.lessons': 'Lessons',
   'home.waiting': 'Waiting for the brokers …',
   'home.loading': 'Loading …',
-  'home.loading.long': 'If nothing comes, load the page again; the cluster is kept.',
+  'home.loading.long': 'If nothing comes, load the page again; what is stored is kept.',
   'page.language': 'Language',
   'page.theme': 'Theme',
   'page.skip': 'Skip to the screen',
   'page.skip.lab': 'Skip to the controls of time',
+  'page.old-browser': 'Parts of this page need a newer browser: at least Chrome 117, Firefox 124 or Safari 17.4.',
   'page.footer':
     'Ottla is an independent project. Apache Kafka is a trademark of the Apache Software Foundation, which neither endorses it nor answers for it.',
   'theme.auto': 'System',
@@ -36,7 +37,7 @@ export const en = {
   'screen.make-topic': 'Make the first one',
   'screen.recording': 'Stop recording my movements',
   'terms.title': 'What do these words mean?',
-  'screen.failed': 'This screen could not be loaded. Load the page again; the cluster is kept.',
+  'screen.failed': 'This screen could not be loaded. Load the page again; what is stored is kept.',
   'screen.cluster': 'Cluster',
   'screen.cluster.about':
     'Where the copies of each partition lie, how far each is, and what happens when a broker fails.',
@@ -87,6 +88,7 @@ export const en = {
   'life.recovering': 'Checking the logs: {done} of {total}.',
   'life.give-up': 'Give up the import',
   'life.start': 'Start again',
+  'life.in-memory': 'Run in memory, and keep nothing',
   'life.failed': 'The cluster could not start',
   'life.ended': 'The cluster has stopped',
   'life.deleted': 'The cluster is deleted',
@@ -145,6 +147,7 @@ export const en = {
   'cluster.stop.title': 'In good order: it hands over what it leads',
   'cluster.start.title': 'With all that its disk holds',
   'cluster.fenced.title': 'The controller has not heard of it, and lets it lead nothing',
+  'cluster.waits': 'waits for a controller',
   'cluster.fenced': 'fenced',
   'cluster.kill': 'Kill',
   'cluster.stop': 'Stop',
@@ -295,7 +298,10 @@ export const en = {
   'error.other': 'That did not work.',
   'error.unknown': 'Something unexpected went wrong.',
   'error.in-use': 'Another tab has this cluster open.',
-  'error.no-storage': 'This browser gives the page no storage. Private windows and blocked site data do that.',
+  'error.no-storage':
+    'This browser gives the page no storage. Blocked site data, an address without HTTPS and some private windows do that.',
+  'error.no-engine':
+    'The engine could not be loaded: its files did not come, or this browser does not run its WebAssembly.',
   'error.read-only': 'This cluster is open for reading only.',
   'error.no-room': 'The browser has no room left for this site. Free some space on the disk, or delete a cluster.',
   'error.no-room-for-both':

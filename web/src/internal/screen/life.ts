@@ -26,7 +26,7 @@ export class LifeScreen extends Screen {
         return html`<section class="card alarm" aria-labelledby="life-title">
           <h2 id="life-title">${text('life.failed')}</h2>
           <p>${failureWords(life.failure)}</p>
-          ${this.#startButtons(['cannot-open', 'no-room'].includes(life.failure.code))}
+          ${this.#startButtons(life.failure.code)}
         </section>`;
       case 'ended':
         return html`<section class="card alarm" aria-labelledby="life-title">
@@ -61,14 +61,20 @@ export class LifeScreen extends Screen {
     </section>`;
   }
 
-  /** `isStuck`: what is stored keeps it from starting, perhaps for want of room. It may be readable all the same. */
-  #startButtons(isStuck = false) {
-    const waysOut = html`<button @click=${() => this.session.start('read-only')}>${text('in-use.read-only')}</button>
-      <button class="danger" @click=${() => deleteCluster(this, this.session)}>${text('storage.delete')}</button>`;
+  #startButtons(code?: string) {
     return html`<p class="buttons">
       <button class="primary" @click=${() => this.session.start()}>${text('life.start')}</button>
-      ${isStuck ? waysOut : nothing}
+      ${this.#waysOut(code)}
     </p>`;
+  }
+
+  #waysOut(code: string | undefined) {
+    if (code === 'no-storage')
+      return html`<button id="in-memory" @click=${() => this.session.startInMemory()}>${text('life.in-memory')}</button>`;
+    if (code !== 'cannot-open' && code !== 'no-room') return nothing;
+    // What is stored keeps it from starting, perhaps for want of room. It may be readable all the same.
+    return html`<button @click=${() => this.session.start('read-only')}>${text('in-use.read-only')}</button>
+      <button class="danger" @click=${() => deleteCluster(this, this.session)}>${text('storage.delete')}</button>`;
   }
 
   #inUse() {

@@ -19,9 +19,13 @@ interface Bar {
   addresses: Partial<Record<Home, string>>;
 }
 
+/** By the latest of what the page calls. Much works without it, so nobody is sent away. */
+const isOldBrowser = () => !('any' in AbortSignal);
+
 export function playground({ home, addresses }: Bar, { state, way = nothing, main }: Shown) {
   return html`
     <ottla-top-bar .home=${home} .addresses=${addresses} .state=${state}></ottla-top-bar>
+    ${isOldBrowser() ? html`<aside class="banner" id="old-browser">${text('page.old-browser')}</aside>` : nothing}
     <div class="home" data-home=${home}>
       ${way}
       <main>${main}</main>

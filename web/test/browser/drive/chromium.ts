@@ -1,4 +1,4 @@
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
@@ -35,8 +35,12 @@ export interface Chromium extends Browser {
 }
 
 /** A Chromium with a profile of its own on disk: its default contexts keep IndexedDB in memory. */
-export async function startChromium(scheme: 'light' | 'dark' = 'light'): Promise<Chromium> {
+export async function startChromium(scheme: 'light' | 'dark' = 'light', preferences?: object): Promise<Chromium> {
   const profile = mkdtempSync(join(tmpdir(), 'ottla-chromium-'));
+  if (preferences) {
+    mkdirSync(join(profile, 'Default'));
+    writeFileSync(join(profile, 'Default', 'Preferences'), JSON.stringify(preferences));
+  }
   const context = await chromium.launchPersistentContext(profile, {
     executablePath: process.env['OTTLA_CHROMIUM'] ?? '/usr/bin/chromium',
     headless: true,

@@ -10,6 +10,7 @@ export const transactionsEn = {
   'transactions.stage.committing': 'may have committed',
   'transactions.stage.broken': 'can only abort',
   'transactions.stage.fenced': 'fenced',
+  'transactions.init': 'Try again',
   'transactions.begin': 'Begin',
   'transactions.send': 'Send a record',
   'transactions.commit': 'Commit',

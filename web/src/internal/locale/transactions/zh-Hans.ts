@@ -13,6 +13,7 @@ export const transactionsZhHans: Record<keyof typeof transactionsEn, Message> = 
   'transactions.stage.committing': '可能已提交',
   'transactions.stage.broken': '只能中止',
   'transactions.stage.fenced': '已被隔离',
+  'transactions.init': '重试',
   'transactions.begin': '开始事务',
   'transactions.send': '发送一条消息',
   'transactions.commit': '提交',

@@ -6,12 +6,15 @@ import { controllerOf, registrationOf, type Member } from '../../quorum.js';
 import { shownText } from '../fragments.js';
 import type { LinkDrag } from './link-drag.js';
 
+export const stateWords = ({ state }: Member) => text(`broker.state.${state}`);
+
 /** `links`: takes drags from one to another. `marks`: what else is to be said of a broker. */
 export function brokerBoxes<M extends Member>(
   members: readonly M[],
   links: LinkDrag,
   actions: (member: M) => unknown,
   marks: (member: M) => unknown = () => nothing,
+  stateOf: (member: M) => string = stateWords,
 ): TemplateResult {
   const controller = controllerOf(members);
   return html`<ul class="members">
@@ -30,7 +33,7 @@ export function brokerBoxes<M extends Member>(
           ${links.grip(member.id)}
         </div>
         <p class="member-state">
-          <span class="dot" aria-hidden="true"></span> ${text(`broker.state.${member.state}`)}
+          <span class="dot" aria-hidden="true"></span> ${stateOf(member)}
           ${member.id === controller ? html`<span class="badge"><span aria-hidden="true">◆</span> ${text('cluster.controller')}</span>` : nothing}
           ${isOut ? html`<span class="badge out" title=${text('cluster.fenced.title')}><span aria-hidden="true">✕</span> ${text('cluster.fenced')}</span>` : nothing}
           ${marks(member)}

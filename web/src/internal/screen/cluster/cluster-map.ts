@@ -5,7 +5,7 @@ import type { RunningCluster } from '../../cluster.js';
 import { failureOf } from '../../failure.js';
 import { newest } from '../../landmarks.js';
 import { text } from '../../locale.js';
-import type { PartitionView } from '../../quorum.js';
+import { controllerOf, type PartitionView } from '../../quorum.js';
 import type { BrokerStanding } from '../../../public/types.js';
 import type { Refuge } from '../focus.js';
 import { glossary } from '../glossary.js';
@@ -13,7 +13,7 @@ import { guardComposition, Screen } from '../screen.js';
 import { addressOf } from '../screens.js';
 import { Unanswered } from '../unanswered.js';
 import { Inquiry } from './inquiry.js';
-import { brokerBoxes } from './brokers.js';
+import { brokerBoxes, stateWords } from './brokers.js';
 import { CellKeys } from './cells.js';
 import { chaosMarks, chaosMenu, isBroken, linkOf, mend, setLink, type ChaosDoor } from './chaos.js';
 import { Elections, type Election } from './elections.js';
@@ -114,7 +114,7 @@ export class ClusterMap extends Screen {
         ${this.#unanswered.render()}
         <div class="map">
           <p class="legend quiet-words">${standings.some(hasRecords) ? text('cluster.legend') : nothing}</p>
-          ${brokerBoxes(standings, this.#links, member => this.#actions(member), chaosMarks)}
+          ${brokerBoxes(standings, this.#links, member => this.#actions(member), chaosMarks, stateAmong(standings))}
           ${replicaTable(standings, this.#known, this.#unrolling.of(rowsOf(standings, this.session.selectedTopic)))}
         </div>
         ${glossary(TERMS.map(term => [text(`term.${term}`), text(`term.${term}.words`)]))}
@@ -283,6 +283,15 @@ export class ClusterMap extends Screen {
       this.requestUpdate();
     }
   }
+}
+
+/** A live broker is 'opening' until it serves, which it cannot without a controller. */
+function stateAmong(standings: readonly BrokerStanding[]): (broker: BrokerStanding) => string {
+  const controller = controllerOf(standings.filter(({ state }) => state === 'serving'));
+  return broker => {
+    const isWaiting = broker.state === 'opening' && (controller === undefined || broker.unheard.includes(controller));
+    return isWaiting ? text('cluster.waits') : stateWords(broker);
+  };
 }
 
 function hasRecords({ partitions }: BrokerStanding): boolean {

@@ -33,21 +33,23 @@ export class StoragePanel extends Screen {
   }
 
   override render() {
-    const durability = this.session.canWrite ? this.session.live.status?.durability : undefined;
+    const isStored = this.session.cluster?.storage !== 'memory';
+    const canStore = isStored && this.session.canWrite;
+    const durability = canStore ? this.session.live.status?.durability : undefined;
     const isBusy = this.session.job !== undefined;
     return html`
       <section class="card storage" aria-labelledby="screen-title">
         ${this.#facts()} ${this.#job()}
         <p class="buttons">
           ${
-            this.#isPersisted === false
+            isStored && this.#isPersisted === false
               ? html`<button class="small" @click=${this.#persist}>${text('storage.persist')}</button>`
               : nothing
           }
           <button class="small" ?disabled=${isBusy} @click=${this.#export}>
             ${text('storage.export')}
           </button>
-          <button class="small" ?disabled=${isBusy || !this.session.canWrite} @click=${this.#pick}>
+          <button class="small" ?disabled=${isBusy || !canStore} @click=${this.#pick}>
             ${text('storage.import')}
           </button>
           <input type="file" id="import-file" accept=".tar,application/x-tar" hidden @change=${this.#onFile} />
@@ -62,7 +64,7 @@ export class StoragePanel extends Screen {
         }
         ${this.#copies()}
         ${durability ? html`<p class="quiet-words" id="durability">${text(`storage.durability.${durability}`)}</p>` : nothing}
-        <p class="quiet-words">${text('storage.words')}</p>
+        ${isStored ? html`<p class="quiet-words">${text('storage.words')}</p>` : nothing}
       </section>
     `;
   }

@@ -68,6 +68,7 @@ export class TransactionsCard extends Screen {
   #writer(writer: Writer) {
     const { name, stage, exception } = writer;
     const isTroubled = stage === 'fenced' || stage === 'broken' || stage === 'committing';
+    const buttons = stage === 'starting' && exception ? ACTS.starting : BUTTONS;
     const isLast = writer === this.transacting.writers.at(-1);
     return html`<li class="writer" data-producer=${name} data-stage=${stage}>
       <h4>
@@ -78,7 +79,7 @@ export class TransactionsCard extends Screen {
         stage === 'fenced'
           ? nothing
           : html`<p class="buttons">
-            ${BUTTONS.map(
+            ${buttons.map(
               what =>
                 html`<button class="small" data-step=${what} ?disabled=${!ACTS[stage].includes(what)} @click=${() => void this.transacting.act(writer, what)}>
                   ${text(`transactions.${what}`)}<span class="visually-hidden"> ${text('transactions.producer', { name })}</span>
