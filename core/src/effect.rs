@@ -304,7 +304,7 @@ pub enum NodeAnswer {
     Ready,
     /// How far recovery is, in bytes read of bytes to read.
     Recovering { done: u64, total: u64 },
-    /// It has closed a connection. The protocol has no way to tell the other end why.
+    /// It has closed a connection that it had let in. The protocol has no way to tell the other end why.
     Disconnected(CloseReason),
     /// The clean shutdown is complete; nothing more will come.
     Stopped,

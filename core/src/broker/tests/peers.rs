@@ -99,7 +99,7 @@ impl Stage {
         let told = self.effects.pop_if(|effect| matches!(effect, Effect::Answer(_)));
         let effect = self.effects.pop().expect("something was done");
         assert!(self.effects.is_empty(), "{effect:?} and {:?}", self.effects);
-        assert_eq!(told.is_some(), matches!(effect, Effect::Close { .. }), "its operator is told why it closes");
+        assert!(told.is_none() || matches!(effect, Effect::Close { .. }), "{told:?} behind {effect:?}");
         match effect {
             Effect::Write { connection: to, frame } if to == connection => {
                 let frame = frame.to_bytes();
