@@ -91,6 +91,8 @@ struct Inner {
 
 struct Running {
     client: Rc<PageClient>,
+    /// Keeps to the best informed brokers. The other one cannot: those at a cut link may lead partitions.
+    wary_client: Rc<PageClient>,
     seats: Vec<Rc<Seat>>,
     is_stopping: Cell<bool>,
     lock: Option<Rc<WebLock>>,
@@ -143,11 +145,14 @@ impl Cluster {
         let seats = together::all(starting).await;
         check_enough(&seats, &emptied)?;
         home.cluster_id = seats.iter().find_map(|seat| seat.cluster_id()).unwrap_or(home.cluster_id);
-        let client = PageClient::start(&home.world, seats.iter().map(|seat| client_address(seat.id)).collect());
+        let start =
+            || Rc::new(PageClient::start(&home.world, seats.iter().map(|seat| client_address(seat.id)).collect()));
+        let (client, wary_client) = (start(), start());
         let inner = Inner {
             reserve: (lock.is_some() && brokers > 1).then(|| Reserve::new(&home.shelf.cluster)),
             running: RefCell::new(Some(Running {
-                client: Rc::new(client),
+                client,
+                wary_client,
                 seats: seats.clone(),
                 is_stopping: Cell::new(false),
                 lock,

@@ -101,7 +101,18 @@ impl Cluster {
 
     pub(super) async fn ask(&self, question: Question, signal: Option<AbortSignal>) -> Result<Reply, Refusal> {
         self.check_not_gone()?;
-        let answer = self.0.client()?.ask(question, signal);
+        let is_for_any = matches!(
+            question,
+            Question::Metadata { .. }
+                | Question::DescribeConfigs { .. }
+                | Question::CreateTopics { .. }
+                | Question::DeleteTopics { .. }
+                | Question::IncrementalAlterConfigs { .. }
+        );
+        let answer = match self.has_cut_link() && is_for_any {
+            true => self.0.running()?.wary_client.ask(question, signal),
+            false => self.0.client()?.ask(question, signal),
+        };
         match answer.await {
             Ok(reply) => Ok(reply),
             Err(why) => Err(self.in_words_of_storage(why).await),

@@ -55,9 +55,9 @@ impl Cluster {
         if from == to {
             return Err(Refusal::invalid("a broker has no link with itself"));
         }
-        let links = &mut *self.0.links.borrow_mut();
-        links.retain(|link| (link.0, link.1) != (from, to));
-        links.extend(fault.map(|fault| (from, to, fault)));
+        self.0.links.borrow_mut().retain(|link| (link.0, link.1) != (from, to));
+        self.0.links.borrow_mut().extend(fault.map(|fault| (from, to, fault)));
+        let links = self.0.links.borrow();
         let faults = links.iter().map(|&(from, to, fault)| LinkFault { from: host(from), to: host(to), fault });
         self.0.home.world.router.set_faults(faults.collect());
         let seats = self.0.seats()?;
@@ -97,6 +97,10 @@ impl Cluster {
         self.steer_client()
     }
 
+    pub(super) fn has_cut_link(&self) -> bool {
+        self.0.links.borrow().iter().any(|(.., fault)| *fault == Fault::Cut)
+    }
+
     /// Those worth asking, if there are any, and of them those at no cut link, if there are any: at its other end may be the controller.
     pub(super) fn best_informed<'a>(&self, seats: &'a [Rc<Seat>]) -> Vec<&'a Rc<Seat>> {
         let links = self.0.links.borrow();
@@ -110,7 +114,12 @@ impl Cluster {
     pub(super) fn steer_client(&self) -> Result<(), Refusal> {
         let (client, seats) = (self.0.client()?, self.0.seats()?);
         let has_better = seats.iter().any(|seat| seat.is_worth_asking());
-        for seat in seats {
+        let (wary, best) = (Rc::clone(&self.0.running()?.wary_client), self.best_informed(&seats));
+        for seat in &seats {
+            wary.set_avoided(
+                host(seat.id),
+                seat.troubles.get().is_paused || best.iter().all(|best| best.id != seat.id),
+            );
             client.set_avoided(host(seat.id), seat.troubles.get().is_paused || seat.is_cut_off.get() && has_better);
         }
         Ok(())

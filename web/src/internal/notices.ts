@@ -1,6 +1,7 @@
 /** What the page has to say: shown until dismissed, and spoken at most once every two seconds. */
 
 import { Changing } from './changing.js';
+import type { RunningCluster } from './cluster.js';
 import type { Failure } from './failure.js';
 import type { NoticeKey } from './locale.js';
 import type { Obstacle } from './obstacle.js';
@@ -13,7 +14,7 @@ type Said =
   | { kind: 'done'; key: NoticeKey; of: Record<string, string> }
   /** `times`: how often the same went wrong. */
   | { kind: 'failed'; failure: Failure; unconfirmed?: Unconfirmed; times: number }
-  | { kind: 'crashed'; ended: Ended };
+  | { kind: 'crashed'; ended: Ended; storage: RunningCluster['storage'] };
 export type Notice = Said & { id: number };
 
 /** A record may be stored or not, and nobody has said so. */
@@ -45,8 +46,8 @@ export class Notices extends Changing {
     this.#show(said);
   }
 
-  crashed(ended: Ended): void {
-    this.#show({ kind: 'crashed', ended });
+  crashed(ended: Ended, storage: RunningCluster['storage']): void {
+    this.#show({ kind: 'crashed', ended, storage });
   }
 
   /** That it was started again is not so any more. */

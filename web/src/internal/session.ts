@@ -26,7 +26,7 @@ export type Life =
   | { at: 'running'; cluster: RunningCluster }
   | { at: 'in-use' }
   | { at: 'failed'; failure: Failure }
-  | { at: 'ended'; ended: Ended }
+  | { at: 'ended'; ended: Ended; storage: RunningCluster['storage'] }
   | { at: 'deleted' };
 
 /** Something that takes a while and moves whole files. */
@@ -301,13 +301,13 @@ export class Session extends Changing {
     this.#leave();
     if (ended.reason === 'panicked' && !this.#hasRestarted) {
       this.#hasRestarted = true;
-      this.notices.crashed(ended);
+      this.notices.crashed(ended, cluster.storage);
       void this.start(cluster.mode === 'read-only' ? 'read-only' : 'exclusive');
       return;
     }
     this.#turn++;
     this.notices.forgetCrash();
-    this.#enter({ at: 'ended', ended });
+    this.#enter({ at: 'ended', ended, storage: cluster.storage });
     // One whose storage is gone still holds its lock, which the next start needs.
     if (ended.reason === 'gone') void cluster.stop();
   }

@@ -31,10 +31,10 @@ async function visit(browser: Browser, { inPage = '', inWorker = '' } = {}) {
 describe.each(BROWSERS)('in %s', name => {
   test.each(
     plainOnlyIn('zh-Hans', [
-      ['en', 'gone with this tab'],
-      ['zh-Hans', '随标签页关闭而消失'],
+      ['en', 'gone with this tab', 'what it held is gone'],
+      ['zh-Hans', '随标签页关闭而消失', '内容已丢失'],
     ]),
-  )('I8: who has blocked site data is told so, and can run in memory: %s', async (language, gone) => {
+  )('I8: who has blocked site data is told so, and can run in memory: %s', async (language, gone, lost) => {
     const browser = await WITHOUT_SITE_DATA[name]();
     onTestFinished(() => browser.close());
     const tab = await visit(browser);
@@ -59,6 +59,8 @@ describe.each(BROWSERS)('in %s', name => {
     expect(await tab.look(`return root.querySelector('#durability')`)).toBeNull();
     expect(await violations(tab)).toEqual([]);
     await tab.screenshot(`unfit-memory-${language}`);
+    await tab.look('ottla.cluster.kill()');
+    await tab.has('.alarm', lost);
     expect(tab.errors).toEqual([]);
   });
 });

@@ -13,7 +13,7 @@ export const en = {
   'home.lessons': 'Lessons',
   'home.waiting': 'Waiting for the brokers …',
   'home.loading': 'Loading …',
-  'home.loading.long': 'If nothing comes, load the page again; what is stored is kept.',
+  'home.loading.long': 'If nothing comes, load the page again; a cluster that the browser keeps will be there.',
   'page.language': 'Language',
   'page.theme': 'Theme',
   'page.skip': 'Skip to the screen',
@@ -37,7 +37,8 @@ export const en = {
   'screen.make-topic': 'Make the first one',
   'screen.recording': 'Stop recording my movements',
   'terms.title': 'What do these words mean?',
-  'screen.failed': 'This screen could not be loaded. Load the page again; what is stored is kept.',
+  'screen.failed':
+    'This screen could not be loaded. Load the page again; a cluster that the browser keeps will be there.',
   'screen.cluster': 'Cluster',
   'screen.cluster.about':
     'Where the copies of each partition lie, how far each is, and what happens when a broker fails.',
@@ -103,9 +104,11 @@ export const en = {
   'in-use.earlier': 'Go on with {name}',
   'in-use.read-only': 'Read only',
   'in-use.again': 'Try again',
-  'ended.stopped': 'It was shut down cleanly. Everything that was acknowledged is stored.',
-  'ended.killed': 'Its worker was killed. Everything that was acknowledged is stored.',
-  'ended.panicked': 'The engine stopped at a bug, twice. Everything that was acknowledged is stored.',
+  'ended.stopped': 'It was shut down cleanly.',
+  'ended.killed': 'Its worker was killed.',
+  'ended.panicked': 'The engine stopped at a bug, twice.',
+  'life.left.indexeddb': 'Everything that was acknowledged is stored.',
+  'life.left.memory': 'It ran in memory: what it held is gone.',
   'ended.gone':
     'What is stored is not what it acknowledged: the database was cleared, replaced or deleted by someone else. It does not go on as if nothing had happened.',
   'todo.read-only':
@@ -133,8 +136,7 @@ export const en = {
   'notice.broker-start': 'Broker {broker} serves again.',
   'notice.persisted': 'The browser will keep the records.',
   'notice.not-persisted': 'The browser did not agree to keep the records. An export is the safe copy.',
-  'notice.crashed':
-    'The cluster’s worker stopped at an error and has been started again. What was acknowledged is stored.',
+  'notice.crashed': 'The cluster’s worker stopped at an error and has been started again.',
   'storage.delete': 'Delete cluster',
   'storage.delete.title': 'Delete the cluster?',
   'storage.delete.words': 'Every topic and record is deleted from this browser, and no broker runs.',

@@ -31,7 +31,7 @@ export class LifeScreen extends Screen {
       case 'ended':
         return html`<section class="card alarm" aria-labelledby="life-title">
           <h2 id="life-title">${text('life.ended')}</h2>
-          <p>${text(`ended.${life.ended.reason}`)}</p>
+          <p>${text(`ended.${life.ended.reason}`)} ${life.ended.reason === 'gone' ? nothing : text(`life.left.${life.storage}`)}</p>
           ${life.ended.message ? html`<pre class="detail" lang="en">${shownText(life.ended.message, 2_000)}</pre>` : nothing}
           ${this.#startButtons()}
         </section>`;

@@ -93,7 +93,7 @@ function noticeWords(notice: Notice): TemplateResult {
       return html`${notice.unconfirmed ? unconfirmedWords(notice.failure, notice.unconfirmed) : failureWords(notice.failure)}
       ${notice.times > 1 ? html`<strong>${text('notice.times', { count: notice.times })}</strong>` : nothing}`;
     case 'crashed':
-      return html`${text('notice.crashed')}${
+      return html`${text('notice.crashed')} ${text(`life.left.${notice.storage}`)}${
         notice.ended.message
           ? html` <span class="detail" lang="en">${shownText(notice.ended.message, 300)}</span>`
           : nothing

@@ -19,7 +19,8 @@ export const codeEn = {
   'code.note.done': 'Finished',
   'code.note.failed': 'Ended by an error',
   'code.note.stopped': 'Stopped',
-  'code.note.unloaded': 'kafkajs could not be loaded. Load the page again; the cluster is kept.',
+  'code.note.unloaded':
+    'kafkajs could not be loaded. Load the page again; a cluster that the browser keeps will be there.',
   'code.note.left-out': {
     one: '{count} line came faster than it could be shown, and was left out',
     other: '{count} lines came faster than they could be shown, and were left out',

@@ -21,6 +21,6 @@ export const codeZhHans: Record<keyof typeof codeEn, Message> = {
   'code.note.done': '已结束',
   'code.note.failed': '因出错而结束',
   'code.note.stopped': '已停止',
-  'code.note.unloaded': '无法加载 kafkajs。请重新加载网页；集群会保留。',
+  'code.note.unloaded': '无法加载 kafkajs。请重新加载网页；保存在浏览器中的集群会保留。',
   'code.note.left-out': { other: '有 {count} 行来得太快，来不及显示，已略去' },
 };
