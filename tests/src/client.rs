@@ -3,13 +3,21 @@
 use std::{
     io::{self, Read, Write},
     net::{SocketAddr, TcpStream},
-    time::Duration,
+    time::{Duration, UNIX_EPOCH},
 };
 
 use bytes::{Buf, Bytes, BytesMut};
 
 /// How long an answer may take before a test gives up on it.
 const PATIENCE: Duration = Duration::from_secs(30);
+
+/// Milliseconds since 1970, for the timestamps of records that go to a host.
+///
+/// A host keeps the real time. Records of a fixed date are deleted by its first look at retention, half a minute after its
+/// start, which a test reaches on a slow machine only.
+pub fn now() -> i64 {
+    UNIX_EPOCH.elapsed().expect("a time after 1970").as_millis() as i64
+}
 
 /// One blocking connection. Requests come from `ottla_contract::frames`.
 #[derive(Debug)]

@@ -21,6 +21,7 @@ use ottla_core::{
 };
 use ottla_tests::{
     asker::{Asker, PATIENCE, records},
+    client::now,
     host::{Host, Options, StorageOption},
 };
 
@@ -63,7 +64,7 @@ fn records_come_back_as_they_went_with_every_codec() {
         key: content((index % 2 == 0).then(|| format!("key {index}"))),
         value: content((index % 3 > 0).then(|| "so it goes ".repeat(100))),
         headers: vec![header("first", None), header("", Some("second"))],
-        timestamp: Some(Timestamp(1_700_000_000_000 + index)),
+        timestamp: Some(Timestamp(now() - 60_000 + index)),
     };
     let records: Vec<ProducerRecord> = (0..14).map(record).collect();
     let mut next = 0;
@@ -119,7 +120,8 @@ fn what_an_administrator_asks() {
 #[test]
 fn offsets_are_found_and_records_deleted() {
     let (_storage, _host, mut asker) = stage();
-    let at = |index: i64| Some(Timestamp(1_700_000_000_000 + index));
+    let begun = now() - 60_000;
+    let at = |index: i64| Some(Timestamp(begun + index));
     let mut new = records(&["v", "v", "v"]);
     new.records.iter_mut().zip([3, 9, 5]).for_each(|(record, index)| record.timestamp = at(index));
     assert!(asker.ask(Question::Produce(new)).is_ok());

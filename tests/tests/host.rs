@@ -13,7 +13,7 @@ use ottla_contract::{
 };
 use ottla_core::host::MemoryStorage;
 use ottla_tests::{
-    client::RawClient,
+    client::{RawClient, now},
     host::{CannotStart, Host, Options, StorageOption},
 };
 
@@ -59,7 +59,7 @@ fn create(client: &mut RawClient, topic: &str) {
 }
 
 fn produce(client: &mut RawClient, topic: &str, value: &str) -> i64 {
-    let records = frames::batch(1_700_000_000_000, &[value.as_bytes()]);
+    let records = frames::batch(now(), &[value.as_bytes()]);
     let produced = frames::produced(client.ask(&frames::produce(2, -1, topic, 0, &records)).unwrap());
     assert_eq!(produced.error, 0, "producing {value}");
     produced.base_offset
@@ -109,7 +109,7 @@ fn a_long_request_is_answered_however_it_was_cut(start: impl Fn(Options) -> Host
     let mut client = RawClient::connect(host.address()).unwrap();
     create(&mut client, "topic");
     create(&mut client, "other");
-    let batch = frames::batch(1_700_000_000_000, &[&[7; 900_000]]);
+    let batch = frames::batch(now(), &[&[7; 900_000]]);
     let request = frames::produce(2, -1, "topic", 0, &batch);
     for (offset, cuts) in [[4, 100_000, 899_000], [2, 500_000, 899_999], [300_000, 300_001, 700_000]].iter().enumerate()
     {
@@ -183,7 +183,7 @@ fn a_kill_keeps_what_was_acknowledged(start: impl Fn(Options) -> Host) {
             acknowledged += 1;
         }
         // One more that nobody waits for.
-        let records = frames::batch(1, &[format!("unseen at {acknowledged}").as_bytes()]);
+        let records = frames::batch(now(), &[format!("unseen at {acknowledged}").as_bytes()]);
         client.send(&frames::produce(2, -1, "topic", 0, &records)).unwrap();
         host.kill();
         storage.crash(&mut rng);

@@ -7,7 +7,7 @@ use std::{
 
 use ottla_contract::frames::{self, FetchFrom};
 use ottla_tests::{
-    client::RawClient,
+    client::{RawClient, now},
     host::{Cluster, ClusterOptions, Command, Told, Verb},
 };
 
@@ -52,7 +52,7 @@ fn a_batch_larger_than_any_other_frame_is_replicated() {
     assert_eq!(frames::created(client.ask(&frames::create_replicated_topic(1, "t", &[1, 2], &configs)).unwrap()), 0);
     let nothing = FetchFrom { topic: "t", partition: 0, offset: 0, wait: 0, bytes_min: 0, bytes_max: 0 };
     while frames::fetched(client.ask(&frames::fetch(2, nothing)).unwrap()).error != 0 {}
-    let batch = frames::batch(1, &[&vec![7; 17 << 20]]);
+    let batch = frames::batch(now(), &[&vec![7; 17 << 20]]);
     assert_eq!(frames::produced(client.ask(&frames::produce(3, -1, "t", 0, &batch)).unwrap()).error, 0);
 }
 

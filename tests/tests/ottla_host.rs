@@ -13,7 +13,10 @@ use std::{
 
 use ottla_contract::frames::{self, BatchReader, FetchFrom};
 use ottla_core::rng::Rng;
-use ottla_tests::{client::RawClient, program::Program};
+use ottla_tests::{
+    client::{RawClient, now},
+    program::Program,
+};
 use rustix::process::Signal;
 
 const HOST: &str = env!("CARGO_BIN_EXE_ottla-host");
@@ -33,7 +36,7 @@ fn create(client: &mut RawClient) {
 fn produce_until_gone(client: &mut RawClient, acknowledged: &AtomicUsize) {
     loop {
         let offset = acknowledged.load(Ordering::SeqCst);
-        let records = frames::batch(1, &[value_at(offset).as_bytes()]);
+        let records = frames::batch(now(), &[value_at(offset).as_bytes()]);
         let Ok(answer) = client.ask(&frames::produce(2, -1, "topic", 0, &records)) else { return };
         let produced = frames::produced(answer);
         assert_eq!((produced.error, produced.base_offset), (0, offset as i64));
@@ -79,7 +82,7 @@ fn a_signal_is_a_clean_shutdown() {
             create(&mut client);
         }
         assert_eq!(read_all(&mut client), round);
-        let records = frames::batch(1, &[value_at(round).as_bytes()]);
+        let records = frames::batch(now(), &[value_at(round).as_bytes()]);
         let produced = frames::produced(client.ask(&frames::produce(2, 1, "topic", 0, &records)).unwrap());
         assert_eq!((produced.error, produced.base_offset), (0, round as i64));
         acknowledged.fetch_add(1, Ordering::SeqCst);
@@ -221,7 +224,7 @@ fn a_full_disk_is_named_to_whoever_runs_it() {
     let mut program = Program::spawn(shell.arg(dir.path()).stderr(Stdio::piped()));
     let mut client = program.connect();
     create(&mut client);
-    let request = frames::produce(2, -1, "topic", 0, &frames::batch(1, &[&vec![7; 500_000]]));
+    let request = frames::produce(2, -1, "topic", 0, &frames::batch(now(), &[&vec![7; 500_000]]));
     let mut errors = (0..20).map(|_| frames::produced(client.ask(&request).unwrap()).error);
     assert_eq!(errors.find(|error| *error != 0), Some(56), "KAFKA_STORAGE_ERROR");
     let stderr = program.stderr().unwrap();
@@ -249,7 +252,7 @@ fn commanded(arguments: &[&str]) -> Program {
 
 /// Gives its offset.
 fn produce_one(client: &mut RawClient) -> i64 {
-    let records = frames::batch(1, &[b"value"]);
+    let records = frames::batch(now(), &[b"value"]);
     frames::produced(client.ask(&frames::produce(2, -1, "topic", 0, &records)).unwrap()).base_offset
 }
 
@@ -427,7 +430,7 @@ fn with_unread_answer() -> (Program, RawClient) {
     let program = Program::start(HOST, &["--port", "0"]);
     let mut client = program.connect();
     create(&mut client);
-    let records = frames::batch(1, &[&vec![7; 900_000]]);
+    let records = frames::batch(now(), &[&vec![7; 900_000]]);
     for _ in 0..24 {
         assert_eq!(frames::produced(client.ask(&frames::produce(2, 1, "topic", 0, &records)).unwrap()).error, 0);
     }

@@ -7,7 +7,7 @@ use std::{
 };
 
 use ottla_contract::frames::{self, BatchReader, FetchFrom};
-use ottla_tests::client::RawClient;
+use ottla_tests::client::{RawClient, now};
 
 use super::{
     Server, StorageKind,
@@ -63,7 +63,7 @@ fn times(server: Server, storage: StorageKind) -> Vec<Duration> {
             }
         }
     });
-    let request = frames::produce(2, -1, "bench", 0, &frames::batch(1, &[&[7; RECORD_BYTES]]));
+    let request = frames::produce(2, -1, "bench", 0, &frames::batch(now(), &[&[7; RECORD_BYTES]]));
     let begun = Instant::now();
     let mut sent = Vec::new();
     for number in 0..RECORDS {

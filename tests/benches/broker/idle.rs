@@ -6,7 +6,11 @@ use std::{
 };
 
 use ottla_contract::frames;
-use ottla_tests::{client::RawClient, cpu, program::Program};
+use ottla_tests::{
+    client::{RawClient, now},
+    cpu,
+    program::Program,
+};
 
 use super::table::{Aim, Figure, Table, median};
 
@@ -84,7 +88,7 @@ impl Cluster {
     }
 
     fn micros_per_batch(&mut self) -> f64 {
-        let request = frames::produce(3, -1, "busy", 0, &frames::batch(1, &[&[7; 1024]]));
+        let request = frames::produce(3, -1, "busy", 0, &frames::batch(now(), &[&[7; 1024]]));
         let (before, begun) = (cpu_of(&self.host), Instant::now());
         for _ in 0..BATCHES {
             assert_eq!(frames::produced(self.client.ask(&request).expect("an answer")).error, 0, "producing");

@@ -8,7 +8,7 @@ use std::{
 };
 
 use ottla_contract::frames;
-use ottla_tests::client::RawClient;
+use ottla_tests::client::{RawClient, now};
 
 use super::{
     StorageKind,
@@ -46,7 +46,7 @@ fn launch_to_first_record(dir: Option<&Path>) -> Duration {
     let mut client = RawClient::connect(address).expect("a connection");
     let created = client.ask(&frames::create_topic(1, "bench", 1, &[])).expect("an answer");
     assert_eq!(frames::created(created), 0, "creating the topic");
-    let request = frames::produce(2, -1, "bench", 0, &frames::batch(1, &[b"first"]));
+    let request = frames::produce(2, -1, "bench", 0, &frames::batch(now(), &[b"first"]));
     assert_eq!(frames::produced(client.ask(&request).expect("an answer")).error, 0, "producing");
     begun.elapsed()
 }

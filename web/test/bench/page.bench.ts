@@ -67,7 +67,7 @@ function produceFrame(partition: number, batch: Uint8Array): number[] {
 
 function load(kilobytes: number, connections: number, megabytes: number): Load {
   const value = Uint8Array.from({ length: 1024 - 40 }, (_, at) => (at * 31 + (at >> 3)) % 256);
-  const record = { timestamp: 1_700_000_000_000, key: null, value, headers: [] };
+  const record = { timestamp: Date.now(), key: null, value, headers: [] };
   const batch = batchBytes(0n, Array(kilobytes).fill(record), 0);
   const frames = Array.from({ length: PARTITIONS }, (_, partition) => produceFrame(partition, batch));
   return { frames, batchBytes: batch.length, connections, requests: Math.round((megabytes * 1e6) / batch.length) };

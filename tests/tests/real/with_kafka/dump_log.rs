@@ -6,11 +6,13 @@ use std::{
         Arc,
         atomic::{AtomicUsize, Ordering},
     },
-    time::SystemTime,
 };
 
 use ottla_contract::frames;
-use ottla_tests::{client::RawClient, program::Program};
+use ottla_tests::{
+    client::{RawClient, now},
+    program::Program,
+};
 use rustix::process::Signal;
 
 use super::dump::Dump;
@@ -40,8 +42,7 @@ fn batches(lines: &[u8]) -> Vec<&[u8]> {
 
 fn produce(client: &mut RawClient, lines: &[u8]) -> Result<(), std::io::Error> {
     let values: Vec<_> = lines.strip_suffix(b"\n").unwrap().split(|&byte| byte == b'\n').collect();
-    let now = SystemTime::UNIX_EPOCH.elapsed().unwrap().as_millis() as i64;
-    let records = frames::batch(now, &values);
+    let records = frames::batch(now(), &values);
     let produced = frames::produced(client.ask(&frames::produce(2, -1, TOPIC, 0, &records))?);
     assert_eq!(produced.error, 0);
     Ok(())

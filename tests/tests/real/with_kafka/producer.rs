@@ -147,7 +147,8 @@ fn ours(host: &Host, case: &Case) -> Made {
     ];
     let producer = ProducerConfig::with(&configs, options.request_timeout).unwrap();
     let mut asker = Asker::with_options(ClientOptions { producer, ..options });
-    asker.create(case.topic, case.partitions);
+    // The records are years old.
+    asker.create_with(case.topic, case.partitions, &[("flush.messages", "1"), ("retention.ms", "-1")]);
     let call = asker.start(Question::Produce(NewRecords { records: case.records.clone(), ..NewRecords::default() }));
     assert_eq!(asker.ask(Question::Flush), Ok(Reply::Flush));
     let Ok(Reply::Produce(kept)) = asker.wait(call) else { panic!("{}", case.topic) };
@@ -173,7 +174,9 @@ fn ours(host: &Host, case: &Case) -> Made {
 
 #[test]
 fn our_producer_makes_of_records_what_theirs_does() {
-    let host = Host::start(Options::default()).unwrap();
+    // Retention has its turn on any machine, not only on one that is slow.
+    let configs = vec![("log.retention.check.interval.ms".to_owned(), "50".to_owned())];
+    let host = Host::start(Options { configs, ..Options::default() }).unwrap();
     let cases = cases();
     let (theirs, told) = theirs(&cases);
     for (case, theirs) in cases.iter().zip(theirs) {

@@ -3,7 +3,10 @@
 use std::net::SocketAddr;
 
 use ottla_contract::frames;
-use ottla_tests::{client::RawClient, program::Program};
+use ottla_tests::{
+    client::{RawClient, now},
+    program::Program,
+};
 
 use super::{apache::apache, tool::Tool};
 use crate::HOST;
@@ -141,7 +144,7 @@ fn kafka_console_consumer_and_kafka_consumer_groups() {
 
 /// Seven records on partition 0, at rising times from now on.
 fn fill(client: &mut RawClient, topic: &str) {
-    let now = std::time::SystemTime::UNIX_EPOCH.elapsed().unwrap().as_millis() as i64;
+    let now = now();
     let mut sent = 0;
     while sent < 7 {
         let records = frames::batch(now + sent, &[b"value"]);

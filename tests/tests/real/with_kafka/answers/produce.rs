@@ -12,17 +12,13 @@ use ottla_core::{
     time::Timestamp,
     wire::Api,
 };
+use ottla_tests::client::now;
 
 use super::{
     Both, Side, compare,
     fetch::fetching,
     records::{Batch, batch_at, record},
     with,
-};
-
-const NOW: fn() -> i64 = || {
-    let since = std::time::SystemTime::now().duration_since(std::time::UNIX_EPOCH);
-    since.expect("a time after 1970").as_millis() as i64
 };
 
 /// By the topic's name, as before version 13.
@@ -101,7 +97,7 @@ fn records_are_taken_in_every_version() {
 type Wrong = (&'static str, Bytes);
 
 fn wrong_batches() -> Vec<Wrong> {
-    let good = || batch_at(NOW(), &[b"one", b"two", b"three"]);
+    let good = || batch_at(now(), &[b"one", b"two", b"three"]);
     let but = |change: fn(&mut Batch)| good().with(change).bytes();
     let two = [good().bytes(), good().bytes()].concat();
     let torn = good().bytes();
@@ -150,7 +146,7 @@ fn wrong_batches() -> Vec<Wrong> {
 
 /// What Kafka takes, or refuses for another reason, and the error that ours answers.
 fn only_wrong_for_us() -> Vec<(&'static str, Bytes, ErrorCode)> {
-    let good = || batch_at(NOW(), &[b"one", b"two", b"three"]);
+    let good = || batch_at(now(), &[b"one", b"two", b"three"]);
     let but = |change: fn(&mut Batch)| good().with(change).bytes();
     vec![
         ("offsets with a hole", but(|batch| batch.records[1].offset_delta = 5), ErrorCode::InvalidRecord),
@@ -205,7 +201,7 @@ fn times_are_checked() {
         let limits: &[(&str, &str)] =
             &[("message.timestamp.before.max.ms", "86400000"), ("message.timestamp.after.max.ms", "86400000")];
         both.create("timed", 1, limits);
-        let now = NOW();
+        let now = now();
         for version in [3, 8, 13] {
             for (what, time) in [
                 ("now", now),
@@ -236,7 +232,7 @@ fn a_broker_can_set_the_time() {
     compare(|both| {
         both.create("stamped", 1, &[("message.timestamp.type", "LogAppendTime")]);
         for version in [3, 8, 13] {
-            let begun = NOW();
+            let begun = now();
             let records = batch_at(5, &[b"one", b"two"]).bytes();
             let mut times = Vec::new();
             let answers = both.ask_settled(
@@ -248,7 +244,7 @@ fn a_broker_can_set_the_time() {
             times.extend(
                 answers.map(|answer| answer.answer().unwrap().responses[0].partition_responses[0].log_append_time_ms),
             );
-            assert!(times.iter().all(|time| (begun..=NOW()).contains(time)), "{times:?} from {begun} on");
+            assert!(times.iter().all(|time| (begun..=now()).contains(time)), "{times:?} from {begun} on");
         }
         let request: fn(&Side) -> FetchRequest = |_| fetching("stamped", 0, 0);
         let attributes = [&mut both.kafka, &mut both.ours].map(|side| {
@@ -320,7 +316,7 @@ fn every_wrong_record_is_named() {
             for (what, records) in cases {
                 let mut builder = BatchBuilder::new(codec);
                 for (key, delta) in records {
-                    builder.append(Timestamp(NOW() + delta), *key, Some(b"value"), &[]);
+                    builder.append(Timestamp(now() + delta), *key, Some(b"value"), &[]);
                 }
                 produce(both, &format!("{what}, {}", codec.name()), 12, ("picky", 0), &builder.finish(None).to_bytes());
             }

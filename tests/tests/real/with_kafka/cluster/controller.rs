@@ -4,11 +4,14 @@ use std::{
     collections::BTreeMap,
     net::SocketAddr,
     process::{Command, Stdio},
-    time::{Duration, Instant, SystemTime},
+    time::{Duration, Instant},
 };
 
 use ottla_contract::frames::{self, BatchReader, FetchFrom};
-use ottla_tests::{client::RawClient, program::Program};
+use ottla_tests::{
+    client::{RawClient, now},
+    program::Program,
+};
 
 use super::{Tool, value};
 use crate::HOST;
@@ -56,11 +59,10 @@ fn record_of(topic: &str, partition: i32) -> String {
 
 /// One record into each partition of a new topic.
 fn fill(addresses: &[SocketAddr], topic: &str) -> BTreeMap<i32, usize> {
-    let now = SystemTime::UNIX_EPOCH.elapsed().unwrap().as_millis() as i64;
     let leaders = leaders(addresses[0], topic);
     assert_eq!(leaders.len() as i32, PARTITIONS);
     for (&partition, &leader) in &leaders {
-        let records = frames::batch(now, &[record_of(topic, partition).as_bytes()]);
+        let records = frames::batch(now(), &[record_of(topic, partition).as_bytes()]);
         insist("a record is taken", || {
             let answer = ask(addresses[leader - 1], &frames::produce(2, -1, topic, partition, &records))?;
             told(frames::produced(answer).error)

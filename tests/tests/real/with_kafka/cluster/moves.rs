@@ -7,7 +7,7 @@ use std::{
 };
 
 use ottla_contract::frames;
-use ottla_tests::client::RawClient;
+use ottla_tests::client::{RawClient, now};
 
 use super::{
     super::{
@@ -115,7 +115,7 @@ fn a_throttled_move_takes_its_time() {
     Tool::Topics.said(first, &["--create", "--topic", "slow", "--replica-assignment", "1"]);
     let mut leader = RawClient::connect(first).unwrap();
     for _ in 0..8 {
-        let records = frames::batch(1, &[&[7; 1 << 19]]);
+        let records = frames::batch(now(), &[&[7; 1 << 19]]);
         assert_eq!(frames::produced(leader.ask(&frames::produce(1, 1, "slow", 0, &records)).unwrap()).error, 0);
     }
     let plan = plan("slow", "2");
