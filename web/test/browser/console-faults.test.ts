@@ -44,6 +44,8 @@ test('a broker that does not hear the controller is not asked', async () => {
     tab.look(`await ottla.cluster.cutLink(...of)`, [controller, (controller % 3) + 1, isCut]);
   await cut(true);
   expect(await printed('kafka-topics --create --topic newer --replication-factor 2')).toContain('Created topic');
+  // A controller answers before the others have heard.
+  await tab.until('the topic', `return (await ottla.cluster.topics()).some(({ name }) => name === 'newer')`);
   for (let run = 0; run < 3; run++) expect(await printed('kafka-topics --list')).toContain('newer');
   await cut(false);
 });
@@ -63,8 +65,20 @@ test('a group is deleted just after its coordinator has died, and a partition wi
   expect([...rows].map(([, end]) => end).sort()).toEqual(['-', '0', '0']);
 });
 
+const pause = () => tab.look(`for (const id of [1, 2, 3]) await ottla.cluster.trouble(id, { isPaused: true })`);
+
+test('who ends a command that waits is told that it may count all the same', async () => {
+  await pause();
+  await type('clear');
+  await type('kafka-topics --create --topic perhaps');
+  await tab.has('.said .note', 'No answer yet');
+  await tab.driver.press('Control+c');
+  await tab.has('.said .note', 'may have been stored');
+  await tab.has('.console button.primary', 'Run');
+});
+
 test('it says that it waits, and that records were not answered when it was ended', async () => {
-  await tab.look(`for (const id of [1, 2, 3]) await ottla.cluster.trouble(id, { isPaused: true })`);
+  await pause();
   await type('clear');
   await type('kafka-console-producer --topic lone');
   await tab.has('.said .note', 'Every line from here on');

@@ -2,6 +2,7 @@
 
 import { run } from '../../src/internal/console/run.js';
 import { wordsOf } from '../../src/internal/console/line.js';
+import { Waits } from '../../src/internal/console/waits.js';
 import { Asking, type Door } from '../../src/internal/wire/asking.js';
 
 export interface Told {
@@ -12,18 +13,20 @@ export interface Told {
 
 export async function tell(line: string, door: Door): Promise<Told> {
   const told: Told = { out: [], err: [], code: 0 };
+  const { signal } = new AbortController();
   const asking = new Asking(door);
   told.code = await run(
     wordsOf(line).map(({ text }) => text),
     {
       asking,
+      waits: new Waits(signal),
       clients: undefined as never,
       out: text => told.out.push(...text.split('\n')),
       record: text => told.out.push(text),
       err: text => told.err.push(...text.split('\n')),
       note: () => {},
       typed: async function* () {},
-      signal: new AbortController().signal,
+      signal,
     },
   );
   asking.close();

@@ -212,3 +212,24 @@ test.each(['kafka-console-producer --topic x', 'kcat -P -t x'])(
     expect(opened.said.entries).toEqual([]);
   },
 );
+
+test.each(['kafka-console-producer --topic t', 'kcat -P -t t'])(
+  '%s says once that it waits, if it stalls midway',
+  async line => {
+    vi.useFakeTimers();
+    onTestFinished(() => void vi.useRealTimers());
+    const { shell: opened, sent, producer } = shell();
+    const told = () => opened.said.entries.filter(({ note }) => note === 'waiting').length;
+    const type = async (line: string) => {
+      void opened.enter(line);
+      await vi.advanceTimersByTimeAsync(20_000);
+    };
+    await type(line);
+    await type('answered');
+    expect([sent.length, told()]).toEqual([1, 0]);
+    producer.send = () => new Promise(() => {});
+    await type('unanswered');
+    await type('nor this');
+    expect(told()).toBe(1);
+  },
+);

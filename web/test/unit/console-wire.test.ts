@@ -3,7 +3,7 @@ import { addPartitions, moveReplicas } from '../../src/internal/administration.j
 import type { RunningCluster } from '../../src/internal/cluster.js';
 import * as apis from '../../src/internal/wire/apis.js';
 import { Asking, Disconnected } from '../../src/internal/wire/asking.js';
-import { persistently } from '../../src/internal/wire/persistently.js';
+import { persistently } from '../../src/internal/console/persistently.js';
 import { int16, int32, int64, int8, Reader, uint16, Unfit, Writer } from '../../src/internal/wire/types.js';
 import answers from '../console/fixtures/answers.json' with { type: 'json' };
 import { replaying } from '../console/replay.js';
@@ -78,4 +78,31 @@ test('tries that take half a minute each end in a time-out after two', async () 
   const ask = vi.fn(() => new Promise((_, fail) => setTimeout(fail, 30_000, new Disconnected())));
   const [thrown] = await Promise.all([persistently(ask).catch(String), vi.runAllTimersAsync()]);
   expect([ask.mock.calls.length, thrown]).toEqual([2, expect.stringContaining('TimeoutException')]);
+});
+
+/** A controller that has resigned, then one that agrees. `rest`: what follows an answer's error code. */
+function resigning(rest: number[]) {
+  const NOT_CONTROLLER = 41;
+  const sent: Uint8Array[] = [];
+  const connection = {
+    send: (frame: Uint8Array) => void sent.push(frame),
+    close() {},
+    async *[Symbol.asyncIterator]() {
+      for (;;) {
+        const [correlation, tagsAndThrottle] = [sent.at(-1)!.subarray(8, 12), [0, 0, 0, 0, 0]];
+        const answer = [...correlation, ...tagsAndThrottle, 0, sent.length === 1 ? NOT_CONTROLLER : 0, ...rest];
+        yield Uint8Array.of(0, 0, 0, answer.length, ...answer);
+      }
+    },
+  };
+  return { sent, cluster: { connect: async () => connection } as unknown as RunningCluster };
+}
+
+test('a move and an election are asked of the next controller too', async () => {
+  const moving = resigning([0, 1, 0]);
+  await moveReplicas(moving.cluster, 'orders', 0, [2]);
+  expect(moving.sent).toHaveLength(2);
+  const electing = resigning([1, 0]);
+  const told = await tell('kafka-leader-election --election-type preferred --all-topic-partitions', electing.cluster);
+  expect([told.code, told.err, electing.sent.length]).toEqual([0, [], 2]);
 });

@@ -5,7 +5,7 @@ import type { Asking } from '../wire/asking.js';
 import { DescribeConfigs, FindCoordinator, ListOffsets, Metadata } from '../wire/apis.js';
 import { NO_ID, type Of } from '../wire/types.js';
 import { check, LEADER_NOT_AVAILABLE, thrownOf, UNKNOWN_TOPIC } from '../wire/errors.js';
-import { persistently } from '../wire/persistently.js';
+import { persistently } from './persistently.js';
 
 export type TopicMetadata = Of<(typeof Metadata)['answer']>['topics'][number];
 export type Config = Of<(typeof DescribeConfigs)['answer']>['results'][number]['configs'][number];

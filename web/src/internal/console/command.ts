@@ -2,6 +2,7 @@
 
 import type { RunningCluster } from '../cluster.js';
 import type { Flags } from './flags.js';
+import type { Waits } from './waits.js';
 import type { Asking } from '../wire/asking.js';
 
 /** What the page says itself, in the reader's language, where a tool would print its manual. */
@@ -38,6 +39,7 @@ export interface Terminal {
 
 export interface Around extends Terminal {
   asking: Asking;
+  waits: Waits;
   clients: RunningCluster['client'];
 }
 

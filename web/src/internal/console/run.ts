@@ -69,7 +69,7 @@ export async function run([name = '', ...words]: readonly string[], around: Arou
     .run(words, heardUntil(over.signal, around), over.signal)
     .catch((error: unknown) => failed(error, command, around));
   const code = await Promise.race([ended, interrupted]);
-  if (over.signal.aborted) around.note('broken-off', '');
+  if (over.signal.aborted || around.waits.isBrokenOff) around.note('broken-off', '');
   return code;
 }
 

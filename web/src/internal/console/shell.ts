@@ -11,6 +11,7 @@ import type { Names } from './complete.js';
 import { wordsOf } from './line.js';
 import { pipeOf } from './pipe.js';
 import { run } from './run.js';
+import { Waits } from './waits.js';
 import { Asking } from '../wire/asking.js';
 
 export interface Entry {
@@ -125,9 +126,11 @@ export class Shell extends Changing {
     const running = { interrupting: new AbortController(), input: new Typed(given, () => this.changed()) };
     this.#running = running;
     this.changed();
-    const asking = new Asking(this.cluster, () => this.#say('note', '', 'waiting'));
+    const waits = new Waits(running.interrupting.signal, () => this.#say('note', '', 'waiting'));
+    const asking = new Asking(this.cluster, answer => waits.for(answer));
     const around: Around = {
       asking,
+      waits,
       clients: this.cluster.client,
       signal: running.interrupting.signal,
       typed: () => running.input.lines(),
@@ -142,6 +145,7 @@ export class Shell extends Changing {
     try {
       await run(words, around);
     } finally {
+      waits.hush();
       asking.close();
       this.#running = undefined;
       this.changed();

@@ -20,22 +20,24 @@ export class Disconnected extends Thrown {
 const CLIENT_ID = 'console';
 /** A little more than any request gives its broker. */
 const PATIENCE_MS = 35_000;
-/** No healthy cluster takes so long. */
-const SLOW_MS = 5_000;
 const ANSWER_MAX = 100 << 20;
 
 export class Asking {
   readonly #wires = new Map<number, Promise<Wire>>();
   #isClosed = false;
 
-  /** `onSlow` is called once, while the first question waits that takes long. */
+  /** Every answer is waited for through `watch`. */
   constructor(
     private readonly door: Door,
-    private onSlow?: (() => void) | undefined,
+    private readonly watch = <A>(answer: Promise<A>) => answer,
   ) {}
 
   /** To that broker; to whichever runs if none is named. Rejects with `Disconnected` where that is gone, or silent for long. */
-  async ask<Q, A>(api: Api<Q, A>, question: Q, broker = -1): Promise<A> {
+  ask<Q, A>(api: Api<Q, A>, question: Q, broker = -1): Promise<A> {
+    return this.watch(this.#ask(api, question, broker));
+  }
+
+  async #ask<Q, A>(api: Api<Q, A>, question: Q, broker: number): Promise<A> {
     if (this.#isClosed) throw new Error('nobody asks any more');
     let opening = this.#wires.get(broker);
     if (!opening) {
@@ -47,10 +49,6 @@ export class Asking {
       );
       this.#wires.set(broker, opening);
     }
-    const slow = setTimeout(() => {
-      if (!this.#isClosed) this.onSlow?.();
-      this.onSlow = undefined;
-    }, SLOW_MS);
     try {
       return await (await opening).ask(api, question);
     } catch (error) {
@@ -61,8 +59,6 @@ export class Asking {
       );
       // Who has closed it does not want to hear that the broker has gone.
       throw this.#isClosed ? new Error('nobody asks any more') : error;
-    } finally {
-      clearTimeout(slow);
     }
   }
 

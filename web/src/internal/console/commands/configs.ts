@@ -7,7 +7,7 @@ import { illegalArgument, Misused } from '../thrown.js';
 import { allGroups } from './groups/seen.js';
 import { IncrementalAlterConfigs, ListConfigResources } from '../../wire/apis.js';
 import { check, Thrown } from '../../wire/errors.js';
-import { persistently } from '../../wire/persistently.js';
+import { persistently } from '../persistently.js';
 
 const TYPES = ['topics', 'brokers', 'groups'] as const;
 const OTHERS = ['clients', 'users', 'broker-loggers', 'ips', 'client-metrics'];

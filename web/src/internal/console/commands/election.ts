@@ -6,7 +6,7 @@ import { COMMON, parse, type Flags } from '../flags.js';
 import { Misused } from '../thrown.js';
 import { ElectLeaders } from '../../wire/apis.js';
 import { check, ELECTION_NOT_NEEDED, Thrown, thrownOf } from '../../wire/errors.js';
-import { persistently } from '../../wire/persistently.js';
+import { persistently } from '../persistently.js';
 
 const FLAGS = {
   'election-type': { takes: 'TYPE', proposes: ['preferred', 'unclean'] },

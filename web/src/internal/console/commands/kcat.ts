@@ -168,7 +168,7 @@ function tellEnds(reader: Consumer, given: Lettered, { err }: Around, done: Abor
 }
 
 async function produce(given: Lettered, around: Around, over: AbortSignal): Promise<number> {
-  const { asking, err, note, typed, record } = around;
+  const { asking, waits, err, note, typed, record } = around;
   const topic = given.text('t')!;
   // Brokers may make it.
   await configsOf(asking, 'topic', [topic]).catch(() => {});
@@ -195,8 +195,8 @@ async function produce(given: Lettered, around: Around, over: AbortSignal): Prom
       };
       if (given.has('T')) record(line);
       // A signal for each: thousands of listeners to one cost a second.
-      sender
-        .send({ topic, messages: [message], signal: AbortSignal.any([over]) })
+      waits
+        .for(sender.send({ topic, messages: [message], signal: AbortSignal.any([over]) }))
         .catch((error: { message?: string }) => {
           failed++;
           err(`% Delivery failed for message: ${error.message}`);

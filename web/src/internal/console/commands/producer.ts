@@ -48,7 +48,7 @@ const FLAGS = {
 export const producer: Command = {
   name: 'kafka-console-producer',
   flags: FLAGS,
-  async run(words, { asking, clients, out, err, note, typed }, over) {
+  async run(words, { asking, waits, clients, out, err, note, typed }, over) {
     const options = parse(FLAGS, words);
     need(options, 'topic');
     const topic = options.text('topic')!;
@@ -63,7 +63,7 @@ export const producer: Command = {
     const send = async (message: Message) => {
       try {
         // A signal for each: thousands of listeners to one cost a second.
-        await sender.send({ topic, messages: [message], signal: AbortSignal.any([over]) });
+        await waits.for(sender.send({ topic, messages: [message], signal: AbortSignal.any([over]) }));
         written++;
       } catch (error) {
         err(refusal(topic, message, error));
@@ -71,7 +71,11 @@ export const producer: Command = {
     };
     // The producer waits for its topic, and says nothing meanwhile.
     void isMissing(asking, topic).then(
-      isMissing => isMissing && note('missing', topic),
+      isMissing => {
+        if (!isMissing) return;
+        note('missing', topic);
+        waits.hush();
+      },
       () => {},
     );
     try {

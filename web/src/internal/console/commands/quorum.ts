@@ -6,7 +6,7 @@ import { Misused } from '../thrown.js';
 import { DescribeQuorum, Metadata } from '../../wire/apis.js';
 import { NO_ID, type Of } from '../../wire/types.js';
 import { check } from '../../wire/errors.js';
-import { persistently } from '../../wire/persistently.js';
+import { persistently } from '../persistently.js';
 
 const FLAGS = {
   status: {},

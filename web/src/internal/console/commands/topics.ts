@@ -9,7 +9,7 @@ import { CreatePartitions, CreateTopics, DeleteTopics } from '../../wire/apis.js
 import { NO_ID } from '../../wire/types.js';
 import { describe } from './topics/describe.js';
 import { check, Thrown } from '../../wire/errors.js';
-import { persistently } from '../../wire/persistently.js';
+import { persistently } from '../persistently.js';
 
 const FLAGS = {
   list: {},

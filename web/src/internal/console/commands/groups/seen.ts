@@ -5,7 +5,7 @@ import type { Asking } from '../../../wire/asking.js';
 import { ConsumerGroupDescribe, DescribeGroups, ListGroups, OffsetFetch } from '../../../wire/apis.js';
 import { int16, int32, plainArray, plainString, plainStruct, Reader, type Of } from '../../../wire/types.js';
 import { check, GROUP_ID_NOT_FOUND } from '../../../wire/errors.js';
-import { persistently } from '../../../wire/persistently.js';
+import { persistently } from '../../persistently.js';
 
 export interface SeenMember {
   id: string;

@@ -7,7 +7,7 @@ import { DescribeTopicPartitions, ListPartitionReassignments } from '../../../wi
 import type { Of } from '../../../wire/types.js';
 import { existing, type TopicOptions } from '../topics.js';
 import { check } from '../../../wire/errors.js';
-import { persistently } from '../../../wire/persistently.js';
+import { persistently } from '../../persistently.js';
 
 type Topic = Of<(typeof DescribeTopicPartitions)['answer']>['topics'][number];
 type Partition = Topic['partitions'][number];

@@ -1,8 +1,8 @@
 /** Asks again while a leader, a coordinator or a controller is being found. */
 
 import { sleep } from '../sleep.js';
-import { Disconnected } from './asking.js';
-import { isPassing, REQUEST_TIMED_OUT, thrownOf } from './errors.js';
+import { Disconnected } from '../wire/asking.js';
+import { isPassing, REQUEST_TIMED_OUT, thrownOf } from '../wire/errors.js';
 
 const TRIES_MAX = 8;
 /** No try begins later: the admin client's `default.api.timeout.ms`. */
