@@ -49,7 +49,7 @@ use state::State;
 use turn::Turn;
 
 use crate::{
-    effect::{Effect, Input},
+    effect::{Address, Effect, Input},
     machine::Machine,
     rng::Rng,
     time::{Instant, Now},
@@ -63,6 +63,9 @@ pub enum ClientCall {
     Ask { call: CallId, question: Question },
     /// The call is answered with `Cancelled`, unless it has been answered. What it asked may happen all the same.
     Cancel { call: CallId },
+    /// From now on just these brokers may be out of date: while another is known, they are asked only for what they lead or
+    /// coordinate. Not answered. Kafka's clients have no such thing: only who breaks a cluster on purpose knows it beforehand.
+    Doubt { brokers: Vec<Address> },
 }
 
 /// What the application is told.
@@ -105,6 +108,7 @@ impl Machine for Client {
         match input {
             Input::Call(ClientCall::Ask { call, question }) => state.on_ask(turn, call, question),
             Input::Call(ClientCall::Cancel { call }) => state.give_up(turn, call, ClientError::Cancelled),
+            Input::Call(ClientCall::Doubt { brokers }) => state.doubted = brokers,
             Input::Dialled { dial, connection } => state.on_dialled(turn, dial, connection),
             Input::DialFailed { dial, why } => state.on_dial_failed(turn, dial, why),
             Input::Bytes { connection, bytes } => state.on_bytes(turn, connection, bytes),

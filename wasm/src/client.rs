@@ -16,7 +16,7 @@ use futures::{
     future::{AbortHandle, Either, Shared, abortable, pending, select},
 };
 use ottla_core::{
-    client::{CallId, Client, ClientError, ClientOptions},
+    client::{CallId, Client, ClientCall, ClientError, ClientOptions},
     config::ProducerConfig,
     effect::{Address, Input},
     host::{self, Host, InputSender, MemoryStorage, Observer, inbox},
@@ -88,6 +88,12 @@ impl PageClient {
     /// what the other brokers do meanwhile.
     pub fn set_avoided(&self, host: String, is_avoided: bool) {
         self.transport.set_avoided(host, is_avoided);
+    }
+
+    /// See `ClientCall::Doubt`.
+    pub fn doubt(&self, brokers: Vec<Address>) {
+        let mut inbox = self.inbox.clone();
+        spawn_local(async move { _ = inbox.send(Input::Call(ClientCall::Doubt { brokers })).await });
     }
 }
 

@@ -91,8 +91,6 @@ struct Inner {
 
 struct Running {
     client: Rc<PageClient>,
-    /// Keeps to the best informed brokers. The other one cannot: those at a cut link may lead partitions.
-    wary_client: Rc<PageClient>,
     seats: Vec<Rc<Seat>>,
     is_stopping: Cell<bool>,
     lock: Option<Rc<WebLock>>,
@@ -145,18 +143,11 @@ impl Cluster {
         let seats = together::all(starting).await;
         check_enough(&seats, &emptied)?;
         home.cluster_id = seats.iter().find_map(|seat| seat.cluster_id()).unwrap_or(home.cluster_id);
-        let start =
-            || Rc::new(PageClient::start(&home.world, seats.iter().map(|seat| client_address(seat.id)).collect()));
-        let (client, wary_client) = (start(), start());
+        let client =
+            Rc::new(PageClient::start(&home.world, seats.iter().map(|seat| client_address(seat.id)).collect()));
         let inner = Inner {
             reserve: (lock.is_some() && brokers > 1).then(|| Reserve::new(&home.shelf.cluster)),
-            running: RefCell::new(Some(Running {
-                client,
-                wary_client,
-                seats: seats.clone(),
-                is_stopping: Cell::new(false),
-                lock,
-            })),
+            running: RefCell::new(Some(Running { client, seats: seats.clone(), is_stopping: Cell::new(false), lock })),
             began: home.world.clock.millis(),
             home,
             gone: RefCell::new(None),

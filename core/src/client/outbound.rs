@@ -59,6 +59,9 @@ impl State {
                 addresses.push(address.clone());
             }
         }
+        if addresses.iter().any(|address| !self.doubted.contains(address)) {
+            addresses.retain(|address| !self.doubted.contains(address));
+        }
         addresses
     }
 
@@ -95,7 +98,9 @@ impl State {
             Ok(None) => return,
             Err(why) => return self.rest_or_finish(turn, id, why),
         };
-        let connection = match &place.address {
+        // Any broker forwards to the controller: the one that is named for that is passed over where it is doubted.
+        let is_forwarded = matches!(call.question.target(), Target::Controller);
+        let connection = match place.address.as_ref().filter(|address| !is_forwarded || addresses.contains(address)) {
             Some(address) => links.ready(turn, address, call.lane),
             None => links.any(turn, addresses, call.lane),
         };

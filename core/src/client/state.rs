@@ -9,7 +9,7 @@ use super::{
     producer::{Producer, Step},
     turn::Turn,
 };
-use crate::time::Instant;
+use crate::{effect::Address, time::Instant};
 
 /// The ways in are in `inbound`, the ways out in `outbound`.
 #[derive(Clone, Debug, Default)]
@@ -18,6 +18,8 @@ pub(super) struct State {
     pub links: Links,
     pub metadata: Metadata,
     pub producer: Producer,
+    /// By `ClientCall::Doubt`.
+    pub doubted: Vec<Address>,
 }
 
 impl State {

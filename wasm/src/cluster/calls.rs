@@ -101,33 +101,23 @@ impl Cluster {
 
     pub(super) async fn ask(&self, question: Question, signal: Option<AbortSignal>) -> Result<Reply, Refusal> {
         self.check_not_gone()?;
-        let is_for_any = matches!(
-            question,
-            Question::Metadata { .. }
-                | Question::DescribeConfigs { .. }
-                | Question::CreateTopics { .. }
-                | Question::DeleteTopics { .. }
-                | Question::IncrementalAlterConfigs { .. }
-        );
-        let answer = match self.has_cut_link() && is_for_any {
-            true => self.0.running()?.wary_client.ask(question, signal),
-            false => self.0.client()?.ask(question, signal),
-        };
+        let answer = self.0.client()?.ask(question, signal);
         match answer.await {
             Ok(reply) => Ok(reply),
             Err(why) => Err(self.in_words_of_storage(why).await),
         }
     }
 
-    /// Waits until every broker that runs knows what any of them knows now. Not for long: one may be paused, or hear nobody.
+    /// Waits until every broker that will be asked knows what any that runs knows now. Not for long: one may hear nobody.
     pub(super) async fn known_to_all(&self) {
         let mut target = None;
         for _ in 0..LOOKS_MAX {
             let seats = self.0.seats().unwrap_or_default();
             let running = seats.iter().filter(|seat| seat.is_worth_asking());
-            let ends = together::all(running.map(|seat| async { seat.figures().await.metadata_end })).await;
-            let target = *target.get_or_insert(ends.iter().copied().max().unwrap_or_default());
-            if ends.iter().all(|end| *end >= target) {
+            let ends = together::all(running.map(|seat| async { (seat.id, seat.figures().await.metadata_end) })).await;
+            let target = *target.get_or_insert(ends.iter().map(|(_, end)| *end).max().unwrap_or_default());
+            let best = self.best_informed(&seats);
+            if ends.iter().all(|(id, end)| *end >= target || best.iter().all(|best| best.id != *id)) {
                 return;
             }
             sleep(LOOK).await;

@@ -12,7 +12,11 @@ use ottla_js::{
 use serde::{Deserialize, Serialize};
 use wasm_bindgen::{JsCast, JsValue};
 
-use super::{Cluster, Told, home::host, seat::Seat};
+use super::{
+    Cluster, Told,
+    home::{client_address, host},
+    seat::Seat,
+};
 use crate::{
     broker::{Question, Troubles},
     channel::{Fault, LinkFault},
@@ -97,10 +101,6 @@ impl Cluster {
         self.steer_client()
     }
 
-    pub(super) fn has_cut_link(&self) -> bool {
-        self.0.links.borrow().iter().any(|(.., fault)| *fault == Fault::Cut)
-    }
-
     /// Those worth asking, if there are any, and of them those at no cut link, if there are any: at its other end may be the controller.
     pub(super) fn best_informed<'a>(&self, seats: &'a [Rc<Seat>]) -> Vec<&'a Rc<Seat>> {
         let links = self.0.links.borrow();
@@ -114,14 +114,12 @@ impl Cluster {
     pub(super) fn steer_client(&self) -> Result<(), Refusal> {
         let (client, seats) = (self.0.client()?, self.0.seats()?);
         let has_better = seats.iter().any(|seat| seat.is_worth_asking());
-        let (wary, best) = (Rc::clone(&self.0.running()?.wary_client), self.best_informed(&seats));
         for seat in &seats {
-            wary.set_avoided(
-                host(seat.id),
-                seat.troubles.get().is_paused || best.iter().all(|best| best.id != seat.id),
-            );
             client.set_avoided(host(seat.id), seat.troubles.get().is_paused || seat.is_cut_off.get() && has_better);
         }
+        let best = self.best_informed(&seats);
+        let doubted = seats.iter().filter(|seat| seat.is_worth_asking() && best.iter().all(|best| best.id != seat.id));
+        client.doubt(doubted.map(|seat| client_address(seat.id)).collect());
         Ok(())
     }
 

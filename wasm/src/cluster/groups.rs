@@ -46,6 +46,8 @@ impl Cluster {
         if leads(None) {
             return Err(Refusal::kafka(ErrorCode::CoordinatorNotAvailable, None));
         }
+        // One that has not heard yet that it coordinates a group would list none.
+        self.known_to_all().await;
         let partitions = partitions_of(&metadata);
         let mut groups = Vec::new();
         for broker in &metadata.brokers {

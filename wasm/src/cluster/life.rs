@@ -107,6 +107,7 @@ impl Cluster {
         // Counted before they go with it.
         seat.figures().await;
         seat.end();
+        self.steer_client()?;
         let storage = match home.storage(seat).await {
             Err(why) if why.kind == StorageErrorKind::Missing => return Err(self.lose(seat, why.detail).await),
             opened => opened.map_err(Refusal::of_opening)?,
@@ -135,10 +136,16 @@ impl Cluster {
         watch(Rc::downgrade(&self.0), Rc::downgrade(seat), offline);
         let Err(why) = seat.ask(Question::Ready).await else { return Ok(()) };
         if is_fatal(&why) {
-            seat.fail(why.clone());
+            self.fail(seat, why.clone());
         }
         // Where `watch` has heard it first, all that is heard here is that its Worker was ended.
         Err(seat.trouble.borrow().clone().unwrap_or(why))
+    }
+
+    fn fail(&self, seat: &Seat, why: Refusal) {
+        seat.fail(why);
+        // Refused only where the cluster has ended.
+        let _ = self.steer_client();
     }
 
     fn check_wanted(&self, seat: &Seat) -> Result<(), Refusal> {
@@ -193,22 +200,22 @@ fn watch(inner: Weak<Inner>, seat: Weak<Seat>, offline: impl Future<Output = Tol
     let run = seat.upgrade().map(|seat| seat.run.get());
     spawn_local(async move {
         let told = offline.await;
-        let (Some(inner), Some(seat)) = (inner.upgrade(), seat.upgrade()) else { return };
+        let (Some(cluster), Some(seat)) = (inner.upgrade().map(Cluster), seat.upgrade()) else { return };
         if Some(seat.run.get()) != run || !seat.is_running() || seat.is_dismissed.get() {
             return;
         }
         match told {
             Ok(why) if why.is_undefined() => return,
             Ok(_) => {}
-            Err(why) if is_fatal(&why) => return seat.fail(why),
+            Err(why) if is_fatal(&why) => return cluster.fail(&seat, why),
             // Its Worker is gone, which nothing else here would know.
-            Err(why) => seat.fail(why),
+            Err(why) => cluster.fail(&seat, why),
         }
-        if inner.home.world.clock.millis() - seat.started.get() > AGAIN
+        if cluster.0.home.world.clock.millis() - seat.started.get() > AGAIN
             && let Some(starting) = seat.starting.try_lock()
         {
             // What kept it from opening is in the status; the page may ask again.
-            let _ = Cluster(inner).start_holding(&seat, starting).await;
+            let _ = cluster.start_holding(&seat, starting).await;
         }
     });
 }

@@ -14,20 +14,28 @@ oneTab(PAGE, startChromium, async (opened, { origin }) => {
   await tab.look('await ottla.ready');
 });
 
-test('a topic is made, though the broker that made the last one reaches no controller', async () => {
-  const names = await tab.look(`
+test('a topic is made, written and read, though the broker that was asked last reaches no controller', async () => {
+  const found = await tab.look(`
     const { cluster } = ottla;
     const controller = async () => (await cluster.standings()).find(({ quorum }) => quorum?.isController)?.id ?? controller();
-    const first = await controller();
-    const follower = (first % 3) + 1;
-    // For a moment the page has nobody else to ask.
-    const pause = isPaused => Promise.all([first, 6 - first - follower].map(id => cluster.trouble(id, { isPaused })));
-    await pause(true);
-    await cluster.topics();
-    await pause(false);
-    await cluster.createTopic({ name: 'before', partitions: 1, replicationFactor: 1 });
+    let follower, first;
+    // Anew where the pause was long enough for an election.
+    do {
+      follower = ((await controller()) % 3) + 1;
+      // For a moment the page has nobody else to ask.
+      const pause = isPaused => Promise.all([1, 2, 3].filter(id => id !== follower).map(id => cluster.trouble(id, { isPaused })));
+      await pause(true);
+      await cluster.topics();
+      await pause(false);
+      await cluster.createTopic({ name: crypto.randomUUID(), partitions: 1, replicationFactor: 1 });
+      first = await controller();
+    } while (first === follower);
     await cluster.cutLink(follower, first, true);
-    await cluster.createTopic({ name: 'meanwhile', partitions: 1, replicationFactor: 1 });
-    return (await cluster.topics()).map(({ name }) => name).sort();`);
-  expect(names).toEqual(['before', 'meanwhile']);
+    await cluster.createTopic({ name: 'meanwhile', partitions: 3, replicationFactor: 1 });
+    const { partitions } = (await cluster.topics()).find(({ name }) => name === 'meanwhile');
+    const place = { topic: 'meanwhile', partition: partitions.findIndex(({ replicas }) => replicas[0] !== follower) };
+    await cluster.produce({ ...place, records: [{ value: 'tea' }] });
+    const { batches } = await cluster.fetch({ ...place, offset: 0n });
+    return batches.flatMap(({ records }) => records).map(({ value }) => new TextDecoder().decode(value));`);
+  expect(found).toEqual(['tea']);
 });

@@ -4,7 +4,8 @@ use std::time::Duration;
 
 use super::{questions::*, stage::*};
 use crate::{
-    client::{ClientError, ClientOptions, Question, Reply},
+    client::{ClientCall, ClientError, ClientOptions, Question, Reply},
+    effect::Input,
     error::ErrorCode,
     wire::Api,
 };
@@ -174,4 +175,20 @@ fn a_leader_is_asked_where_an_epoch_ends_as_the_latest_that_is_known() {
             stage.script.heard_of(Api::OffsetForLeaderEpoch)[0].decode();
         assert_eq!(asked.topics[0].partitions[0].current_leader_epoch, expected);
     }
+}
+
+#[test]
+fn a_broker_that_is_doubted_is_asked_only_for_what_it_leads_while_there_is_another() {
+    let ports_while_doubting = |doubted: &[u16]| {
+        let mut stage = Stage::with_options(Script::default(), ClientOptions::new(vec![address(1), address(2)]));
+        assert!(stage.answer_to(asked(false)).is_ok());
+        stage.input(Input::Call(ClientCall::Doubt { brokers: doubted.iter().copied().map(address).collect() }));
+        assert!(stage.answer_to(from(0)).is_ok());
+        assert!(stage.answer_to(Question::DeleteTopics { topics: vec!["t".to_owned()] }).is_ok());
+        let last = |api| stage.script.heard_of(api).last().expect("it was asked").connection;
+        [Api::Metadata, Api::DeleteTopics, Api::Fetch].map(|api| stage.dials[last(api).0 as usize - 1].port)
+    };
+    assert_eq!(ports_while_doubting(&[]), [1, 1, 1]);
+    assert_eq!(ports_while_doubting(&[1]), [2, 2, 1]);
+    assert_eq!(ports_while_doubting(&[1, 2]), [1, 1, 1]);
 }
