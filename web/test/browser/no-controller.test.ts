@@ -36,8 +36,29 @@ test('without a controller the list follows the brokers that go, and says what d
   await tab.screenshot('no-controller');
 });
 
-test('without any broker the list says that it is old, and is new when they are back', async () => {
+test('a broker that waits for a controller can be killed, which is no failure', async () => {
   await tab.look(`await ottla.cluster.killBroker(3)`);
+  await tab.show('cluster');
+  await tab.click('#member-3 .primary');
+  await tab.has('#member-3 .member-state', 'waits for a controller');
+  expect(await violations(tab)).toEqual([]);
+  await tab.driver.resize(360, 780);
+  await tab.choose('#language', 'zh-Hans');
+  await tab.has('#member-3 .member-state', '控制器');
+  await tab.tabTo('#member-3 .danger');
+  expect(await violations(tab)).toEqual([]);
+  await tab.screenshot('waiting-killed');
+  await tab.driver.press('Enter');
+  await tab.has('#member-3 .primary:enabled');
+  expect(
+    await tab.look(`return [...root.querySelectorAll('.banner, .notice:not([data-kind=done])')].map(({ id }) => id)`),
+  ).toEqual(['unserved']);
+  await tab.choose('#language', 'en');
+  await tab.driver.resize(1280, 800);
+  await tab.show('topics');
+});
+
+test('without any broker the list says that it is old, and is new when they are back', async () => {
   await tab.has('.cluster-state', 'No broker runs');
   const banners = `return [...root.querySelectorAll('.banner')].map(({ id }) => id)`;
   expect(await tab.look(banners)).toEqual(['unserved']);
@@ -49,11 +70,11 @@ test('without any broker the list says that it is old, and is new when they are 
   await tab.has('#unserved', 'gives up after 30 seconds');
   expect(await violations(tab)).toEqual([]);
   await tab.screenshot('no-broker');
-  await tab.look(`globalThis.asked = ottla.cluster.topics()`);
   await tab.click('#unserved a');
   await tab.click('#member-1 .primary');
   await tab.has('#member-1 .member-state', 'waits for a controller');
   await tab.screenshot('started-alone');
+  await tab.look(`globalThis.asked = ottla.cluster.topics()`);
   for (const id of [2, 3]) await tab.click(`#member-${id} .primary`);
   // As the banner has said.
   expect(await tab.look(`return (await asked).map(({ name }) => name)`)).toContain('lone');

@@ -31,10 +31,10 @@ async function visit(browser: Browser, { inPage = '', inWorker = '' } = {}) {
 describe.each(BROWSERS)('in %s', name => {
   test.each(
     plainOnlyIn('zh-Hans', [
-      ['en', 'gone with this tab', 'what it held is gone'],
-      ['zh-Hans', '随标签页关闭而消失', '内容已丢失'],
+      ['en', 'gone with this tab', 'what it held is gone', 'An import needs'],
+      ['zh-Hans', '随标签页关闭而消失', '内容已丢失', '导入需要'],
     ]),
-  )('I8: who has blocked site data is told so, and can run in memory: %s', async (language, gone, lost) => {
+  )('I8: who has blocked site data is told so, and can run in memory: %s', async (language, gone, lost, noImport) => {
     const browser = await WITHOUT_SITE_DATA[name]();
     onTestFinished(() => browser.close());
     const tab = await visit(browser);
@@ -56,6 +56,7 @@ describe.each(BROWSERS)('in %s', name => {
     await tab.has('.record-table tbody', 'for now');
 
     await tab.show('storage');
+    await tab.has('.storage', noImport);
     expect(await tab.look(`return root.querySelector('#durability')`)).toBeNull();
     expect(await violations(tab)).toEqual([]);
     await tab.screenshot(`unfit-memory-${language}`);

@@ -29,5 +29,7 @@ export const storageEn = {
   'storage.copy.delete': 'Delete {name}',
   'storage.copy.title': 'Delete the copy {name}?',
   'storage.copy.words': 'Its topics and records are deleted from this browser. The cluster of this tab stays as it is.',
+  'storage.words.memory':
+    'An export keeps this cluster as a file. An import needs the browser’s storage, which this cluster runs without.',
   'storage.words': 'Records are stored unencrypted, for every page of this site to see.',
 } as const;

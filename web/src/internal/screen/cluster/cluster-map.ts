@@ -53,8 +53,8 @@ const REFUGE: Refuge = {
 
 export class ClusterMap extends Screen {
   protected override readonly refuge = REFUGE;
-  /** Brokers that something is being done to. */
-  readonly #busy = new Set<number>();
+  /** What is being done to a broker. Only a kill overtakes a start. */
+  readonly #orders = new Map<number, { verb: Verb }>();
   /** The partition that is asked about, as `topic-partition`. */
   #asked: string | undefined;
   readonly #inquiry = new Inquiry(() => this.requestUpdate());
@@ -241,10 +241,10 @@ export class ClusterMap extends Screen {
 
   #actions(broker: BrokerStanding) {
     const { id, state } = broker;
-    const button = (verb: Verb, tone: string) =>
+    const button = (verb: Verb, tone: string, isBarred = false) =>
       html`<button
         class="small ${tone}"
-        ?disabled=${this.#busy.has(id)}
+        ?disabled=${isBarred || !this.#takes(verb, id)}
         aria-label=${text(`cluster.${verb}.broker`, { broker: id })}
         title=${text(`cluster.${verb}.title`)}
         @click=${() => this.#do(verb, id)}
@@ -252,9 +252,11 @@ export class ClusterMap extends Screen {
         ${text(`cluster.${verb}`)}
       </button>`;
     if (state === 'down') return button('start', 'primary');
+    // Stop is where Start was: a click too many there is a harmless one.
+    if (isWaiting(broker, this.session.live.standings))
+      return html`${button('stop', '', true)} ${button('kill', 'danger')}`;
     if (state !== 'serving' && state !== 'paused') return nothing;
     const isInMemory = this.session.cluster?.storage === 'memory';
-    // Stop is where Start was: a click too many there is a harmless one.
     return html`${state === 'paused' ? this.#resumeButton(id) : button('stop', '')} ${button('kill', 'danger')}
     ${chaosMenu(broker, this.session.live.standings, this.#chaos, isInMemory)}`;
   }
@@ -266,10 +268,17 @@ export class ClusterMap extends Screen {
     </button>`;
   }
 
+  #takes(verb: Verb, broker: number): boolean {
+    const before = this.#orders.get(broker)?.verb;
+    return before === undefined || (before === 'start' && verb === 'kill');
+  }
+
   async #do(verb: Verb, broker: number): Promise<void> {
     const { cluster, notices } = this.session;
-    if (!cluster || this.#busy.has(broker)) return;
-    this.#busy.add(broker);
+    if (!cluster || !this.#takes(verb, broker)) return;
+    const order = { verb };
+    const isLast = () => this.#orders.get(broker) === order;
+    this.#orders.set(broker, order);
     this.requestUpdate();
     try {
       if (verb === 'kill') await cluster.killBroker(broker);
@@ -277,21 +286,22 @@ export class ClusterMap extends Screen {
       if (verb === 'start') await cluster.startBroker(broker);
       notices.speak({ key: DONE[verb], of: { broker: String(broker) } });
     } catch (error) {
-      notices.failed(failureOf(error));
+      if (isLast()) notices.failed(failureOf(error));
     } finally {
-      this.#busy.delete(broker);
+      if (isLast()) this.#orders.delete(broker);
       this.requestUpdate();
     }
   }
 }
 
 /** A live broker is 'opening' until it serves, which it cannot without a controller. */
-function stateAmong(standings: readonly BrokerStanding[]): (broker: BrokerStanding) => string {
+function isWaiting(broker: BrokerStanding, standings: readonly BrokerStanding[]): boolean {
   const controller = controllerOf(standings.filter(({ state }) => state === 'serving'));
-  return broker => {
-    const isWaiting = broker.state === 'opening' && (controller === undefined || broker.unheard.includes(controller));
-    return isWaiting ? text('cluster.waits') : stateWords(broker);
-  };
+  return broker.state === 'opening' && (controller === undefined || broker.unheard.includes(controller));
+}
+
+function stateAmong(standings: readonly BrokerStanding[]): (broker: BrokerStanding) => string {
+  return broker => (isWaiting(broker, standings) ? text('cluster.waits') : stateWords(broker));
 }
 
 function hasRecords({ partitions }: BrokerStanding): boolean {

@@ -64,7 +64,7 @@ export class StoragePanel extends Screen {
         }
         ${this.#copies()}
         ${durability ? html`<p class="quiet-words" id="durability">${text(`storage.durability.${durability}`)}</p>` : nothing}
-        ${isStored ? html`<p class="quiet-words">${text('storage.words')}</p>` : nothing}
+        <p class="quiet-words">${text(isStored ? 'storage.words' : 'storage.words.memory')}</p>
       </section>
     `;
   }
