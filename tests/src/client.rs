@@ -47,6 +47,11 @@ impl RawClient {
         Ok(self.buffer.split_to(len).freeze())
     }
 
+    /// Waits until the next answer begins, and leaves it unread.
+    pub fn peek(&mut self) -> io::Result<()> {
+        self.fill(4)
+    }
+
     /// Reads the next answer away and says how long it was.
     pub fn discard(&mut self) -> io::Result<usize> {
         self.fill(4)?;

@@ -11,7 +11,11 @@ use std::{
 };
 
 use ottla_contract::frames::{self, FetchFrom};
-use ottla_tests::{client::RawClient, program::Program};
+use ottla_core::{
+    client::{Question, Reply, reply::GroupType},
+    ids::BrokerId,
+};
+use ottla_tests::{asker::Asker, client::RawClient, program::Program};
 
 use crate::{
     HOST,
@@ -157,6 +161,18 @@ fn member(address: SocketAddr, file: &Path) -> Child {
     command.stdin(Stdio::null()).stdout(File::create(file).unwrap()).spawn().expect("kcat starts")
 }
 
+fn wait_until_both_are_in(address: SocketAddr) {
+    let (mut asker, begun) = (Asker::new(address), Instant::now());
+    loop {
+        let (group, kind) = ("shared".to_owned(), GroupType::Classic);
+        match asker.ask(Question::DescribeGroup { coordinator: BrokerId(1), group, kind }) {
+            Ok(Reply::DescribeGroup(group)) if group.state == "Stable" && group.members.len() == 2 => return,
+            told => assert!(begun.elapsed() < Duration::from_secs(60), "{told:?}"),
+        }
+        sleep(Duration::from_millis(50));
+    }
+}
+
 /// Waits until both together have read `count` values, and each some.
 fn wait_for(files: [&Path; 2], count: usize) -> Vec<String> {
     let begun = Instant::now();
@@ -181,7 +197,7 @@ fn members_of_a_group_share_a_topic() {
     let files = [&*dir.path().join("one"), &*dir.path().join("other")];
     let mut members = files.map(|file| member(host.address(), file));
     // Until both are in, one of them has all partitions: what is sent to it then, the other never sees.
-    sleep(Duration::from_secs(5));
+    wait_until_both_are_in(host.address());
     let sent: Vec<String> = (0..400).map(|number| format!("value {number}")).collect();
     let lines = sent.iter().enumerate().map(|(number, value)| format!("{number}:{value}\n"));
     let lines: String = lines.collect();

@@ -60,8 +60,8 @@ fn the_peers_end_is_handed_in() {
 fn a_paused_connection_is_not_read_until_it_is_resumed() {
     let (served, _) = serve(MemoryStorage::default());
     let mut stream = TcpStream::connect(served.address()).unwrap();
-    assert_eq!(ask(&mut stream, &[1]), [1]);
     let begun = std::time::Instant::now();
+    assert_eq!(ask(&mut stream, &[1]), [1]);
     // One read may have been under way when the pause came.
     ask(&mut stream, b"x");
     ask(&mut stream, b"y");

@@ -46,7 +46,9 @@ async fn the_broker_tells_what_it_did() {
         let names: Vec<_> = each(&get(&trace, "events")).iter().map(|event| text(&get(event, "name"))).collect();
         let next = bigint(&get(&trace, "next")) as u64;
         assert_eq!(next, names.len() as u64);
-        assert!(each(&get(&cluster.trace(broker, next).await.expect("a trace"), "events")).is_empty());
+        // None of them again: only what has happened since.
+        let later = cluster.trace(broker, next).await.expect("a trace");
+        assert_eq!(bigint(&get(&later, "next")) as u64, next + each(&get(&later, "events")).len() as u64);
         told.extend(names);
     }
     for name in ["BrokerStarted", "ControllerActivated", "RequestReceived", "BatchAppended", "HighWatermarkMoved"] {

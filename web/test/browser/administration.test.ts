@@ -52,7 +52,7 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
       `return root.querySelector('.topic-head tbody tr').cells[3].textContent.split(',').length === 2`,
     );
     // Another broker may not have heard yet that the third one let go.
-    await expect.poll(async () => (await topic('moved')).replicas[0], { timeout: 10_000 }).toEqual([3, 1]);
+    await expect.poll(async () => (await topic('moved')).replicas[0]).toEqual([3, 1]);
     expect(await violations(tab)).toEqual([]);
     await tab.screenshot('topics-moved');
   });

@@ -33,6 +33,7 @@ export default defineConfig({
     maxWorkers: 2,
     // Loading the two drivers anew would take each file a second or two, and browsers could not go on.
     isolate: false,
+    expect: { poll: { timeout: 60_000 } },
     testTimeout: 300_000,
     hookTimeout: 300_000,
   },

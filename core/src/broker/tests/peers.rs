@@ -99,7 +99,7 @@ impl Stage {
         let told = self.effects.pop_if(|effect| matches!(effect, Effect::Answer(_)));
         let effect = self.effects.pop().expect("something was done");
         assert!(self.effects.is_empty(), "{effect:?} and {:?}", self.effects);
-        assert!(told.is_none() || matches!(effect, Effect::Close { .. }), "{told:?} behind {effect:?}");
+        assert_eq!(told.is_some(), matches!(effect, Effect::Close { .. }), "its operator is told why it closes");
         match effect {
             Effect::Write { connection: to, frame } if to == connection => {
                 let frame = frame.to_bytes();
@@ -151,7 +151,7 @@ fn nobody_comes_in_by_the_brokers_door_of_who_is_on_its_own() {
     let alone = Broker::new(TestBroker::new().topics, NetworkLimits::default(), StageTimes::default());
     stage.broker = alone;
     stage.turn(|broker, turn| broker.on_opened(turn, PEER, (Listener::Broker, "10.0.0.2:4000")));
-    assert_eq!(stage.answer(PEER), None);
+    assert!(matches!(stage.effects[..], [Effect::Close { connection: PEER }]), "{:?}", stage.effects);
 }
 
 #[test]

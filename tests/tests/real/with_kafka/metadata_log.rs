@@ -59,6 +59,8 @@ fn prepare(client: &mut RawClient) {
     client.ask(&frames::request(22, 1, 2, &[0xff, 0xff, 0, 0, 0, 0])).unwrap();
     let quota = ["--alter", "--entity-type", "users", "--entity-name", "ada", "--add-config", "request_percentage=50"];
     Tool::Configs.said(apache(), &quota);
+    // Other tests ask the same Kafka for all its quotas.
+    Tool::Configs.said(apache(), &[&quota[..5], &["--delete-config", "request_percentage"]].concat());
     client.ask(&frames::delete_topic(3, TOPIC)).unwrap();
 }
 

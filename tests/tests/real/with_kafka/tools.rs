@@ -1,6 +1,9 @@
 //! Apache Kafka's administrative tools say the same of our broker as of Apache Kafka.
 
-use std::net::SocketAddr;
+use std::{
+    net::SocketAddr,
+    time::{Duration, Instant},
+};
 
 use ottla_contract::frames;
 use ottla_tests::{
@@ -145,12 +148,17 @@ fn kafka_console_consumer_and_kafka_consumer_groups() {
 /// Seven records on partition 0, at rising times from now on.
 fn fill(client: &mut RawClient, topic: &str) {
     let now = now();
-    let mut sent = 0;
-    while sent < 7 {
-        let records = frames::batch(now + sent, &[b"value"]);
-        let produced = frames::produced(client.ask(&frames::produce(2, -1, topic, 0, &records)).unwrap());
-        // Kafka answers the creation before its broker knows of the topic, and before it leads it.
-        assert!(matches!(produced.error, 0 | 3 | 6), "error {}", produced.error);
-        sent += i64::from(produced.error == 0);
+    (0..7).for_each(|sent| produce_to_new(client, topic, &frames::batch(now + sent, &[b"value"])));
+}
+
+/// To partition 0. A creation is answered before the broker knows of the topic, and before it leads it.
+pub fn produce_to_new(client: &mut RawClient, topic: &str, records: &[u8]) {
+    let (request, begun) = (frames::produce(2, -1, topic, 0, records), Instant::now());
+    loop {
+        match frames::produced(client.ask(&request).unwrap()).error {
+            0 => return,
+            3 | 6 if begun.elapsed() < Duration::from_secs(60) => {}
+            error => panic!("error {error}"),
+        }
     }
 }

@@ -3,8 +3,8 @@
 import sys
 import time
 
-from confluent_kafka import Consumer, KafkaException, Producer, TopicPartition
-from confluent_kafka.admin import AdminClient, NewTopic
+from confluent_kafka import Consumer, IsolationLevel, KafkaException, Producer, TopicPartition
+from confluent_kafka.admin import AdminClient, NewTopic, OffsetSpec
 
 BROKERS = sys.argv[1]
 # Seconds.
@@ -43,6 +43,21 @@ def read(topic, partitions, isolation):
     return sorted(values)
 
 
+def read_ended(topic, partitions):
+    """What is committed, once no transaction is open: a commit is answered before its partitions are told."""
+
+    def ends(isolation):
+        latest = {TopicPartition(topic, partition): OffsetSpec.latest() for partition in range(partitions)}
+        told = admin.list_offsets(latest, isolation_level=isolation)
+        return {place.partition: end.result().offset for place, end in told.items()}
+
+    begun = time.monotonic()
+    while ends(IsolationLevel.READ_COMMITTED) != ends(IsolationLevel.READ_UNCOMMITTED):
+        assert time.monotonic() - begun < PATIENCE, f"a transaction stays open in {topic}"
+        time.sleep(0.05)
+    return read(topic, partitions, "read_committed")
+
+
 def commit_and_abort():
     keeper = producer("keeper")
     for turn in range(6):
@@ -54,7 +69,7 @@ def commit_and_abort():
             keeper.abort_transaction()
         else:
             keeper.commit_transaction()
-    committed = read("kept", 3, "read_committed")
+    committed = read_ended("kept", 3)
     assert committed == [f"{turn}.{index}" for turn in (0, 2, 3, 5) for index in range(5)], committed
     assert len(read("kept", 3, "read_uncommitted")) == 30
     keeper.begin_transaction()
@@ -93,7 +108,7 @@ def read_process_write():
         reader.close()
         workers += 1
     assert workers == 2
-    out = read("out", 2, "read_committed")
+    out = read_ended("out", 2)
     assert out == sorted(f"{index}!" for index in range(40)), out
 
 
@@ -111,7 +126,7 @@ def fence():
     successor.begin_transaction()
     successor.produce("kept", "successor", partition=0)
     successor.commit_transaction()
-    seen = read("kept", 3, "read_committed")
+    seen = read_ended("kept", 3)
     assert "successor" in seen and "zombie" not in seen, seen
 
 

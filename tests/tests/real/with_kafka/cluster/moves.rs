@@ -12,7 +12,7 @@ use ottla_tests::client::{RawClient, now};
 use super::{
     super::{
         apache::{apache, apache_log_dir},
-        tools::told,
+        tools::{produce_to_new, told},
     },
     Tool, start,
 };
@@ -115,8 +115,7 @@ fn a_throttled_move_takes_its_time() {
     Tool::Topics.said(first, &["--create", "--topic", "slow", "--replica-assignment", "1"]);
     let mut leader = RawClient::connect(first).unwrap();
     for _ in 0..8 {
-        let records = frames::batch(now(), &[&[7; 1 << 19]]);
-        assert_eq!(frames::produced(leader.ask(&frames::produce(1, 1, "slow", 0, &records)).unwrap()).error, 0);
+        produce_to_new(&mut leader, "slow", &frames::batch(now(), &[&[7; 1 << 19]]));
     }
     let plan = plan("slow", "2");
     let file = ["--reassignment-json-file", plan.path().to_str().unwrap()];

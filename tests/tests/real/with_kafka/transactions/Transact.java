@@ -33,7 +33,11 @@ public class Transact {
     }
 
     static KafkaProducer<String, String> producer(String id) {
-        Map<String, Object> configs = new HashMap<>();
+        return producer(id, Map.of());
+    }
+
+    static KafkaProducer<String, String> producer(String id, Map<String, Object> more) {
+        Map<String, Object> configs = new HashMap<>(more);
         configs.put("bootstrap.servers", bootstrap);
         configs.put("transactional.id", id);
         configs.put("linger.ms", 0);
@@ -176,7 +180,8 @@ public class Transact {
 
     static void hang(Admin admin, short replicas) throws Exception {
         admin.createTopics(List.of(new NewTopic("hung", 1, replicas))).all().get();
-        KafkaProducer<String, String> producer = producer("hung");
+        // A tool is to end it, not its coordinator.
+        KafkaProducer<String, String> producer = producer("hung", Map.of("transaction.timeout.ms", 900_000));
         producer.initTransactions();
         producer.beginTransaction();
         producer.send(new ProducerRecord<>("hung", "open")).get();
