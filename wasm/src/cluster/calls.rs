@@ -108,16 +108,15 @@ impl Cluster {
         }
     }
 
-    /// Waits until every broker that will be asked knows what any that runs knows now. Not for long: one may hear nobody.
+    /// Waits until every broker that runs knows what any of them knows now. Not for long: one may be paused, or hear nobody.
     pub(super) async fn known_to_all(&self) {
         let mut target = None;
         for _ in 0..LOOKS_MAX {
             let seats = self.0.seats().unwrap_or_default();
             let running = seats.iter().filter(|seat| seat.is_worth_asking());
-            let ends = together::all(running.map(|seat| async { (seat.id, seat.figures().await.metadata_end) })).await;
-            let target = *target.get_or_insert(ends.iter().map(|(_, end)| *end).max().unwrap_or_default());
-            let best = self.best_informed(&seats);
-            if ends.iter().all(|(id, end)| *end >= target || best.iter().all(|best| best.id != *id)) {
+            let ends = together::all(running.map(|seat| async { seat.figures().await.metadata_end })).await;
+            let target = *target.get_or_insert(ends.iter().copied().max().unwrap_or_default());
+            if ends.iter().all(|end| *end >= target) {
                 return;
             }
             sleep(LOOK).await;

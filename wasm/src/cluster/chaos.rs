@@ -101,11 +101,12 @@ impl Cluster {
         self.steer_client()
     }
 
-    /// Those worth asking, if there are any, and of them those at no cut link, if there are any: at its other end may be the controller.
+    /// Those worth asking; of them those that serve; of them those at no cut link, at whose other end may be the controller.
+    /// Each only where that leaves any.
     pub(super) fn best_informed<'a>(&self, seats: &'a [Rc<Seat>]) -> Vec<&'a Rc<Seat>> {
         let links = self.0.links.borrow();
         let is_at_cut = |id| links.iter().any(|&(from, to, fault)| fault == Fault::Cut && (from == id || to == id));
-        let rank = |seat: &Rc<Seat>| seat.is_worth_asking().then(|| !is_at_cut(seat.id));
+        let rank = |seat: &Rc<Seat>| seat.is_worth_asking().then(|| (!seat.is_starting(), !is_at_cut(seat.id)));
         let best = seats.iter().filter_map(rank).max();
         seats.iter().filter(|seat| rank(seat) == best).collect()
     }

@@ -87,13 +87,15 @@ impl Cluster {
         }
     }
 
-    async fn start_holding(&self, seat: &Rc<Seat>, _starting: MutexGuard<'_, ()>) -> Result<(), Refusal> {
+    async fn start_holding(&self, seat: &Rc<Seat>, starting: MutexGuard<'_, ()>) -> Result<(), Refusal> {
         self.check_not_gone()?;
         self.check_wanted(seat)?;
         // Recovery writes, and goes on where the cluster ends meanwhile: nobody else may have the database before it is over.
         let _lock = self.0.running()?.lock.clone();
         seat.started.set(self.0.home.world.clock.millis());
         let started = self.start_in(seat).await;
+        drop(starting);
+        self.steer_client()?;
         if let Err(why) = &started {
             self.check_wanted(seat)?;
             seat.trouble.replace(Some(why.clone()));
@@ -136,7 +138,7 @@ impl Cluster {
         watch(Rc::downgrade(&self.0), Rc::downgrade(seat), offline);
         let Err(why) = seat.ask(Question::Ready).await else { return Ok(()) };
         if is_fatal(&why) {
-            self.fail(seat, why.clone());
+            seat.fail(why.clone());
         }
         // Where `watch` has heard it first, all that is heard here is that its Worker was ended.
         Err(seat.trouble.borrow().clone().unwrap_or(why))

@@ -73,6 +73,10 @@ impl Seat {
         self.process.borrow().as_ref().is_some_and(Process::is_running)
     }
 
+    pub fn is_starting(&self) -> bool {
+        self.starting.try_lock().is_none()
+    }
+
     /// It would answer, and not with what is out of date.
     pub fn is_worth_asking(&self) -> bool {
         self.is_running() && !self.troubles.get().is_paused && !self.is_cut_off.get()
@@ -139,7 +143,7 @@ impl Seat {
             Err(_) => self.last_standing(topic),
         };
         let standing: Object = standing.unchecked_into();
-        if self.starting.try_lock().is_none() {
+        if self.is_starting() {
             set(&standing, "state", &"opening".into());
         }
         if let Some(trouble) = &*self.trouble.borrow() {

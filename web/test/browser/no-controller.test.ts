@@ -51,8 +51,10 @@ test('a broker that waits for a controller can be killed, which is no failure', 
   await tab.driver.press('Enter');
   await tab.has('#member-3 .primary:enabled');
   expect(
-    await tab.look(`return [...root.querySelectorAll('.banner, .notice:not([data-kind=done])')].map(({ id }) => id)`),
-  ).toEqual(['unserved']);
+    await tab.look(
+      `return [...root.querySelectorAll('.banner, .notice:not([data-kind=done])')].map(each => each.textContent)`,
+    ),
+  ).toEqual([]);
   await tab.choose('#language', 'en');
   await tab.driver.resize(1280, 800);
   await tab.show('topics');

@@ -233,3 +233,21 @@ test.each(['kafka-console-producer --topic t', 'kcat -P -t t'])(
     expect(told()).toBe(1);
   },
 );
+
+test.each(['kafka-console-producer --topic t --timeout 60000', 'kcat -P -t t -X linger.ms=60000'])(
+  '%s: a record that lingers is not late, and one that is refused is answered',
+  async line => {
+    vi.useFakeTimers();
+    onTestFinished(() => void vi.useRealTimers());
+    const { shell: opened, said, producer } = shell();
+    producer.send = () => new Promise((_, refuse) => (producer.disconnect = async () => refuse(new Error('no key'))));
+    for (const typed of [line, 'keyless']) {
+      void opened.enter(typed);
+      await vi.advanceTimersByTimeAsync(20_000);
+    }
+    opened.interrupt();
+    await vi.advanceTimersByTimeAsync(20_000);
+    expect(said('err').join()).toContain('no key');
+    expect(opened.said.entries.filter(({ note }) => note === 'waiting' || note === 'broken-off')).toEqual([]);
+  },
+);

@@ -6,6 +6,9 @@ const SLOW_MS = 5_000;
 export class Waits {
   /** One has come to nothing since Ctrl+C. */
   isBrokenOff = false;
+  /** How long a record may be held back before it is sent. */
+  lingerMs = 0;
+  #isHushed = false;
   #open = 0;
   #timer: ReturnType<typeof setTimeout> | undefined;
 
@@ -18,7 +21,9 @@ export class Waits {
   async for<T>(answer: Promise<T>): Promise<T> {
     if (++this.#open === 1) this.#wind();
     try {
-      return await answer;
+      const told = await answer;
+      this.#isHushed = false;
+      return told;
     } catch (error) {
       this.isBrokenOff = this.interrupt.aborted;
       throw error;
@@ -28,17 +33,18 @@ export class Waits {
     }
   }
 
-  /** The reason was said, or the command is over. */
+  /** Until the next answer: the reason was said, or the command is over. */
   hush(): void {
-    this.onSlow = undefined;
+    this.#isHushed = true;
   }
 
   #wind(): void {
     clearTimeout(this.#timer);
     if (this.#open === 0) return;
     this.#timer = setTimeout(() => {
-      if (!this.interrupt.aborted) this.onSlow?.();
-      this.hush();
-    }, SLOW_MS);
+      if (this.interrupt.aborted || this.#isHushed) return;
+      this.onSlow?.();
+      this.onSlow = undefined;
+    }, SLOW_MS + this.lingerMs);
   }
 }

@@ -173,8 +173,9 @@ async function produce(given: Lettered, around: Around, over: AbortSignal): Prom
   // Brokers may make it.
   await configsOf(asking, 'topic', [topic]).catch(() => {});
   const codec = given.text('z');
-  const config = { ...configOf(given), ...(codec ? { 'compression.type': codec } : {}) };
+  const config: Record<string, string> = { ...configOf(given), ...(codec ? { 'compression.type': codec } : {}) };
   const sender = kafkaOf(around).producer({ config });
+  waits.lingerMs = Number(config['linger.ms'] ?? 0);
   const [mark, fixed, most] = [given.text('K'), given.text('k'), Number(given.text('c') ?? Infinity)];
   const partition = given.text('p');
   const headers = Object.entries(propertiesOf(given.all('H')));
@@ -195,12 +196,13 @@ async function produce(given: Lettered, around: Around, over: AbortSignal): Prom
       };
       if (given.has('T')) record(line);
       // A signal for each: thousands of listeners to one cost a second.
-      waits
-        .for(sender.send({ topic, messages: [message], signal: AbortSignal.any([over]) }))
+      const sent = sender
+        .send({ topic, messages: [message], signal: AbortSignal.any([over]) })
         .catch((error: { message?: string }) => {
           failed++;
           err(`% Delivery failed for message: ${error.message}`);
         });
+      void waits.for(sent);
       if (++number >= most) break;
     }
   } finally {

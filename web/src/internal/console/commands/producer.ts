@@ -58,12 +58,13 @@ export const producer: Command = {
     const { 'client.id': clientId, ...config } = configOf(options);
     const sender = new clients.Kafka({ clientId: clientId! }).producer({ config });
     await sender.connect();
+    waits.lingerMs = Number(config['linger.ms']);
     let written = 0;
     const sending = new Set<Promise<void>>();
     const send = async (message: Message) => {
       try {
         // A signal for each: thousands of listeners to one cost a second.
-        await waits.for(sender.send({ topic, messages: [message], signal: AbortSignal.any([over]) }));
+        await sender.send({ topic, messages: [message], signal: AbortSignal.any([over]) });
         written++;
       } catch (error) {
         err(refusal(topic, message, error));
@@ -82,7 +83,7 @@ export const producer: Command = {
       note('reading', topic);
       let number = 0;
       for await (const line of typed()) {
-        const sent = send(read(line, ++number));
+        const sent = waits.for(send(read(line, ++number)));
         sending.add(sent);
         void sent.then(() => sending.delete(sent));
         if (options.has('sync')) await sent;

@@ -37,7 +37,8 @@ export const consoleEn = {
     'There is no topic {about} yet. The records wait for it; “Create a topic” below makes greetings.',
   'console.note.waiting':
     'No answer yet. The Cluster screen shows whether there is a controller, and who is paused or cut off. Ctrl+C ends the wait.',
-  'console.note.broken-off': 'Ended before all was answered. What was under way may have been stored, or not.',
+  'console.note.broken-off':
+    'Ended before all was answered. If a record or a change was under way, it may have been stored, or not.',
   'console.note.written': 'Records that are stored: {about}. The tool itself says nothing of them.',
   'console.note.reading': 'Every line from here on is a record for {about}. Ctrl+D or .exit ends it.',
 

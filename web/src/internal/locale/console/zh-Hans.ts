@@ -36,7 +36,7 @@ export const consoleZhHans: Record<keyof typeof consoleEn, Message> = {
   'console.note.version': '这里的 {about} 与 Apache Kafka 4.4 中的行为一致，但是为本页面重新编写的。',
   'console.note.missing': '还没有主题 {about}，消息在等它。下面的“创建一个主题”会创建 greetings。',
   'console.note.waiting': '还没有响应。“集群”页面会显示是否有控制器，以及谁停顿或断开了。按 Ctrl+C 可结束等待。',
-  'console.note.broken-off': '还没等到全部响应就结束了。尚在途中的内容可能已存储，也可能没有。',
+  'console.note.broken-off': '还没等到全部响应就结束了。如果有消息或更改尚在途中，它可能已存储，也可能没有。',
   'console.note.written': '已存储的消息：{about} 条。工具本身对此不作任何输出。',
   'console.note.reading': '从现在起，每输入一行就是写入 {about} 的一条消息。按 Ctrl+D 或输入 .exit 结束。',
 
