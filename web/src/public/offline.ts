@@ -10,6 +10,8 @@ const AFTER_MS = 5_000;
  * none, the page is as it is without.
  */
 export function keepPage(script: string): void {
+  // Site data is blocked, and Firefox would report the refusal though it is caught.
+  if (!navigator.cookieEnabled) return;
   const register = () => navigator.serviceWorker?.register(trustedScript(script)).catch(() => {});
   setTimeout(() => void register(), AFTER_MS);
 }
