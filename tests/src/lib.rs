@@ -9,6 +9,7 @@ pub mod driven;
 pub mod effort;
 pub mod fuzz;
 pub mod host;
+pub mod insist;
 mod java;
 pub mod link;
 pub mod metadata_records;

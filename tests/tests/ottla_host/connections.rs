@@ -7,7 +7,7 @@ use std::{
 };
 
 use ottla_contract::frames;
-use ottla_tests::program::Program;
+use ottla_tests::{insist::insist_on, program::Program};
 
 use crate::{ALL, HOST, command, commanded, create, produce_one, with_unread_answer};
 
@@ -20,12 +20,10 @@ fn clients_are_told_the_addresses_that_are_advertised() {
         for port in ports {
             let address = [&b"\0\x05proxy"[..], &port.to_be_bytes()].concat();
             // A broker serves a moment before it has heard that the other does.
-            let is_told = (0..1_000).any(|_| {
-                std::thread::sleep(Duration::from_millis(10));
-                let answer = client.ask(&frames::metadata(1, "topic", false)).unwrap();
+            let ask = || client.ask(&frames::metadata(1, "topic", false)).unwrap();
+            insist_on(&format!("{port} is told"), ask, |answer| {
                 answer.windows(address.len()).any(|bytes| bytes == address)
             });
-            assert!(is_told, "{port} of {brokers}");
         }
         program.stop();
     }

@@ -6,8 +6,6 @@ use std::{
     net::SocketAddr,
     path::Path,
     process::{Child, Command, Stdio},
-    thread::sleep,
-    time::{Duration, Instant},
 };
 
 use ottla_contract::frames::{self, FetchFrom};
@@ -15,7 +13,12 @@ use ottla_core::{
     client::{Question, Reply, reply::GroupType},
     ids::BrokerId,
 };
-use ottla_tests::{asker::Asker, client::RawClient, program::Program};
+use ottla_tests::{
+    asker::Asker,
+    client::RawClient,
+    insist::{insist, insist_on},
+    program::Program,
+};
 
 use crate::{
     HOST,
@@ -147,10 +150,7 @@ fn many_segments_that_compaction_has_emptied_are_read_past() {
     assert_eq!(frames::created(created.unwrap()), 0);
     let lines: String = (0..100).map(|value| format!("key:{value}\n")).collect();
     run(&mut kcat_at(host.address(), &["-P", "-K:", "-X", "batch.num.messages=1"]), lines.as_bytes()).expect_success();
-    let given_up_at = Instant::now() + Duration::from_secs(60);
-    while read(host.address(), " ") != b"98 99 " {
-        assert!(Instant::now() < given_up_at, "it is not compacted");
-    }
+    insist_on("it is compacted", || read(host.address(), " "), |values| values == b"98 99 ");
     host.stop();
 }
 
@@ -162,29 +162,23 @@ fn member(address: SocketAddr, file: &Path) -> Child {
 }
 
 fn wait_until_both_are_in(address: SocketAddr) {
-    let (mut asker, begun) = (Asker::new(address), Instant::now());
-    loop {
+    let mut asker = Asker::new(address);
+    insist("both are in", || {
         let (group, kind) = ("shared".to_owned(), GroupType::Classic);
         match asker.ask(Question::DescribeGroup { coordinator: BrokerId(1), group, kind }) {
-            Ok(Reply::DescribeGroup(group)) if group.state == "Stable" && group.members.len() == 2 => return,
-            told => assert!(begun.elapsed() < Duration::from_secs(60), "{told:?}"),
+            Ok(Reply::DescribeGroup(group)) if group.state == "Stable" && group.members.len() == 2 => Ok(()),
+            told => Err(format!("{told:?}")),
         }
-        sleep(Duration::from_millis(50));
-    }
+    });
 }
 
 /// Waits until both together have read `count` values, and each some.
 fn wait_for(files: [&Path; 2], count: usize) -> Vec<String> {
-    let begun = Instant::now();
-    loop {
+    insist(&format!("{count} values are read"), || {
         let read = files.map(|file| fs::read_to_string(file).unwrap());
         let lines: Vec<String> = read.iter().flat_map(|text| text.lines()).map(str::to_owned).collect();
-        if lines.len() >= count && read.iter().all(|text| !text.is_empty()) {
-            return lines;
-        }
-        assert!(begun.elapsed() < Duration::from_secs(60), "{} of {count} values: {read:?}", lines.len());
-        sleep(Duration::from_millis(50));
-    }
+        if lines.len() >= count && read.iter().all(|text| !text.is_empty()) { Ok(lines) } else { Err(read) }
+    })
 }
 
 #[test]

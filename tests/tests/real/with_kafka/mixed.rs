@@ -7,15 +7,13 @@
 mod clients;
 mod nodes;
 
-use std::{
-    fs,
-    net::SocketAddr,
-    thread::sleep,
-    time::{Duration, Instant},
-};
+use std::{fs, net::SocketAddr};
 
 use kafka_wire::{MetadataRequest, metadata_response::MetadataResponseTopic};
-use ottla_tests::{asker::PATIENCE, client::RawClient};
+use ottla_tests::{
+    client::RawClient,
+    insist::{insist, insist_on},
+};
 
 use self::{
     clients::{Clients, TOPIC},
@@ -88,21 +86,18 @@ fn elect_preferred(nodes: &Nodes) {
     let elect = || {
         Tool::LeaderElection.ask(nodes.address(OURS[0]), &["--election-type", "preferred", "--all-topic-partitions"])
     };
-    let begun = Instant::now();
-    while let Some(refused) = Some(elect()).filter(|ended| ended.code != 0) {
-        assert!(begun.elapsed() < PATIENCE, "{}", refused.all());
-    }
+    insist_on("the preferred lead", elect, |ended| ended.code == 0);
 }
 
 fn wait_until_replicas_are_the_same(nodes: &Nodes) {
-    let begun = Instant::now();
     let topics = [TOPIC, "__consumer_offsets", "__transaction_state"];
     for file in topics.iter().flat_map(|topic| [0, 1, 2].map(|partition| format!("{topic}-{partition}/{SEGMENT}"))) {
         let read = |id| fs::read(nodes.log_dir(id).join(&file)).unwrap_or_default();
-        while read(THEIR_BROKER).is_empty() || OURS.iter().any(|id| read(*id) != read(THEIR_BROKER)) {
-            assert!(begun.elapsed() < PATIENCE, "the replicas of {file} differ");
-            sleep(Duration::from_millis(50));
-        }
+        insist(&format!("the replicas of {file} are the same"), || {
+            let (theirs, ours) = (read(THEIR_BROKER), OURS.map(read));
+            let is_same = !theirs.is_empty() && ours.iter().all(|bytes| *bytes == theirs);
+            if is_same { Ok(()) } else { Err((theirs.len(), ours.map(|bytes| bytes.len()))) }
+        });
     }
 }
 

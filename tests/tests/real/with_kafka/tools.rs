@@ -1,13 +1,11 @@
 //! Apache Kafka's administrative tools say the same of our broker as of Apache Kafka.
 
-use std::{
-    net::SocketAddr,
-    time::{Duration, Instant},
-};
+use std::net::SocketAddr;
 
 use ottla_contract::frames;
 use ottla_tests::{
     client::{RawClient, now},
+    insist::insist_on,
     program::Program,
 };
 
@@ -153,12 +151,7 @@ fn fill(client: &mut RawClient, topic: &str) {
 
 /// To partition 0. A creation is answered before the broker knows of the topic, and before it leads it.
 pub fn produce_to_new(client: &mut RawClient, topic: &str, records: &[u8]) {
-    let (request, begun) = (frames::produce(2, -1, topic, 0, records), Instant::now());
-    loop {
-        match frames::produced(client.ask(&request).unwrap()).error {
-            0 => return,
-            3 | 6 if begun.elapsed() < Duration::from_secs(60) => {}
-            error => panic!("error {error}"),
-        }
-    }
+    let request = frames::produce(2, -1, topic, 0, records);
+    let produce = || frames::produced(client.ask(&request).unwrap()).error;
+    assert_eq!(insist_on("it leads", produce, |error| !matches!(error, 3 | 6)), 0);
 }

@@ -7,20 +7,16 @@ mod log;
 mod members;
 mod transactions;
 
-use std::{
-    fmt::Debug,
-    thread::sleep,
-    time::{Duration, Instant},
-};
+use std::fmt::Debug;
 
 use kafka_wire::{
     DeleteGroupsRequest, OffsetDeleteRequest,
     offset_delete_request::{OffsetDeleteRequestPartition, OffsetDeleteRequestTopic},
 };
 use ottla_core::rng::Rng;
-use ottla_tests::effort::Effort;
+use ottla_tests::{effort::Effort, insist::insist};
 
-use super::{Ask, Both, Side, groups::fetching, side::PATIENCE, text, with};
+use super::{Ask, Both, Side, groups::fetching, text, with};
 
 const DRAWS: usize = 40;
 
@@ -69,20 +65,8 @@ impl Talk<'_> {
     }
 
     fn until<T>(&mut self, mut look: impl FnMut(&mut Self) -> Option<T>) -> T {
-        let begun = Instant::now();
-        loop {
-            if let Some(found) = look(self) {
-                return found;
-            }
-            assert!(
-                begun.elapsed() < PATIENCE,
-                "{} does not get on in {}: {:?}",
-                self.side.name,
-                self.name,
-                self.heard
-            );
-            sleep(Duration::from_millis(1));
-        }
+        let what = format!("{} gets on in {}", self.side.name, self.name);
+        insist(&what, || look(self).ok_or_else(|| self.heard.clone()))
     }
 
     fn hear(&mut self, what: impl Into<String>, said: impl Debug) {

@@ -1,6 +1,6 @@
 //! Groups of the classic protocol: from the coordinator that is looked for to the group that is deleted.
 
-use std::{collections::BTreeMap, thread::sleep, time::Duration};
+use std::collections::BTreeMap;
 
 use bytes::Bytes;
 use kafka_wire::{
@@ -37,14 +37,10 @@ fn finding(version: i16, kind: i8, keys: &[&str]) -> FindCoordinatorRequest {
 /// Waits until both have a coordinator.
 pub(super) fn find(both: &mut Both) {
     for side in [&mut both.kafka, &mut both.ours] {
-        while side.ask(3, &finding(3, 0, &["any"])).answer().expect("an answer").error_code != 0 {
-            sleep(Duration::from_millis(20));
-        }
+        side.ask_until(3, &finding(3, 0, &["any"]), |told| told.error_code == 0);
         let heartbeat = with(|request: &mut HeartbeatRequest| request.group_id = text("any"));
         // Until it has loaded it says that all is well.
-        while side.ask(3, &heartbeat).answer().expect("an answer").error_code != 25 {
-            sleep(Duration::from_millis(20));
-        }
+        side.ask_until(3, &heartbeat, |told| told.error_code == 25);
     }
 }
 

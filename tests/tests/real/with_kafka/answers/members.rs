@@ -1,13 +1,14 @@
 //! Members of the consumer protocol (KIP-848) that come back, commit late, and are sent away. Kafka assigns a little after it has
 //! answered, so that only what becomes of a request is compared.
 
-use std::{collections::BTreeMap, thread::sleep, time::Duration};
+use std::collections::BTreeMap;
 
 use kafka_wire::{
     ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse, LeaveGroupRequest, OffsetCommitRequest,
     leave_group_request::MemberIdentity,
     offset_commit_request::{OffsetCommitRequestPartition, OffsetCommitRequestTopic},
 };
+use ottla_tests::insist::insist;
 
 use super::{
     Both, Side, compare,
@@ -35,15 +36,15 @@ fn beating(group: &str, epoch: i32, topics: &[&str]) -> ConsumerGroupHeartbeatRe
 fn subscribe(both: &mut Both, group: &str, from: &Epochs, topics: &[&str]) -> Epochs {
     let subscribe_one = |side: &mut Side| {
         let mut epoch = from.get(side.name).copied().unwrap_or(0);
-        loop {
+        insist(&format!("{} has assigned all", side.name), || {
             let told = side.ask(1, &beating(group, epoch, topics)).answer().expect("an answer");
             assert_eq!(told.error_code, 0, "{}: {:?}", side.name, told.error_message);
             epoch = told.member_epoch;
-            if told.assignment.is_some_and(|given| given.topic_partitions.len() == topics.len()) {
-                return (side.name, epoch);
+            match told.assignment {
+                Some(given) if given.topic_partitions.len() == topics.len() => Ok((side.name, epoch)),
+                given => Err(given),
             }
-            sleep(Duration::from_millis(50));
-        }
+        })
     };
     [&mut both.kafka, &mut both.ours].map(subscribe_one).into_iter().collect()
 }

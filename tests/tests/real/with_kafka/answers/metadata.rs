@@ -127,12 +127,15 @@ fn a_missing_topic_is_created_behind_the_answer() {
         for version in Api::Metadata.served() {
             let name = format!("metadata-created-{version}");
             both.ask("missing", version, |_| asking(vec![by_name(&name)], true));
-            both.catch_up();
+            // The marker of `catch_up` may overtake the creation on its way to the controller.
+            for side in [&mut both.kafka, &mut both.ours] {
+                side.ask_until(4, &asking(vec![by_name(&name)], false), |told| told.topics[0].error_code == 0);
+            }
             // Its id is another on each side, and none was told.
             both.ask_settled(
                 "created",
                 version,
-                |_| asking(vec![by_name(&name)], false || version < 4),
+                |_| asking(vec![by_name(&name)], version < 4),
                 |answer| {
                     answer.topics.iter_mut().for_each(|topic| topic.topic_id = Uuid::ZERO);
                 },

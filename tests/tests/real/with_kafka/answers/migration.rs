@@ -1,7 +1,5 @@
 //! A classic group that a member of the consumer protocol joins, and leaves again (KIP-848).
 
-use std::{thread::sleep, time::Duration};
-
 use bytes::Bytes;
 use kafka_wire::{
     ConsumerGroupDescribeRequest, ConsumerGroupDescribeResponse, ConsumerGroupHeartbeatRequest, DescribeGroupsRequest,
@@ -49,9 +47,7 @@ const NOTHING: &[u8] = b"\0\0\0\0\0\0\xff\xff\xff\xff";
 
 /// Kafka assigns a little after it has answered.
 fn await_target(side: &mut Side, group: &str) {
-    while side.ask(1, &other(group, 0)).answer().expect("an answer").member_epoch < 2 {
-        sleep(Duration::from_millis(50));
-    }
+    side.ask_until(1, &other(group, 0), |told| told.member_epoch >= 2);
 }
 
 #[test]

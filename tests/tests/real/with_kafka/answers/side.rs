@@ -1,12 +1,6 @@
 //! One of the two that are asked: a connection, and what its topics' and producers' ids stand for.
 
-use std::{
-    collections::BTreeMap,
-    fmt::Debug,
-    io,
-    net::SocketAddr,
-    time::{Duration, Instant},
-};
+use std::{collections::BTreeMap, fmt::Debug, io, net::SocketAddr};
 
 use bytes::{Buf, Bytes, BytesMut};
 use kafka_wire::{
@@ -16,11 +10,9 @@ use kafka_wire::{
     response_header_version_for,
 };
 use kafka_wire_core::{ApiVersion, DecodeLimits, KafkaDecode, StrBytes, Uuid};
-use ottla_tests::client::RawClient;
+use ottla_tests::{client::RawClient, insist::insist_on};
 
 use super::{show, with};
-
-pub const PATIENCE: Duration = Duration::from_secs(120);
 
 /// A request that has an answer, both of which can be shown.
 pub trait Ask: RequestResponsePair<Response: Clone + Debug> + Debug {}
@@ -163,15 +155,19 @@ impl Side {
     /// A new producer's id.
     pub fn init_producer(&mut self) -> i64 {
         let request = with(|request: &mut InitProducerIdRequest| request.transactional_id = None);
-        let begun = Instant::now();
-        loop {
-            let answer = self.ask(4, &request).answer().expect("an answer");
-            if answer.error_code == 0 {
-                return answer.producer_id;
-            }
-            assert!(begun.elapsed() < PATIENCE, "{} gives no ids: {}", self.name, answer.error_code);
-            std::thread::sleep(Duration::from_millis(5));
-        }
+        self.ask_until(4, &request, |answer| answer.error_code == 0).producer_id
+    }
+
+    /// Asks the same until the answer is one of which `is_it` holds.
+    #[track_caller]
+    pub fn ask_until<R: Ask>(
+        &mut self,
+        version: i16,
+        request: &R,
+        is_it: impl Fn(&R::Response) -> bool,
+    ) -> R::Response {
+        let what = format!("{} answers as it should", self.name);
+        insist_on(&what, || self.ask(version, request).answer().expect("an answer"), is_it)
     }
 
     /// Waits until all that was decided so far is known to what answers.
@@ -204,15 +200,9 @@ impl Side {
             resource.resource_name = topic.clone();
             resource.configuration_keys = Some(vec![StrBytes::from("retention.ms")]);
         })];
-        let begun = Instant::now();
-        loop {
-            let described = self.ask(4, &request).answer().expect("an answer");
-            if described.results[0].configs.first().is_some_and(|config| config.value.as_ref() == Some(&value)) {
-                return;
-            }
-            assert!(begun.elapsed() < PATIENCE, "{} does not learn what it decided", self.name);
-            std::thread::sleep(Duration::from_millis(2));
-        }
+        self.ask_until(4, &request, |described| {
+            described.results[0].configs.first().is_some_and(|config| config.value.as_ref() == Some(&value))
+        });
     }
 }
 

@@ -1,6 +1,6 @@
 //! Transactions that are wrong: another epoch's end, markers of who was followed, offsets and records that nobody announced.
 
-use std::{collections::BTreeMap, thread::sleep, time::Duration};
+use std::collections::BTreeMap;
 
 use kafka_wire::{
     AddOffsetsToTxnRequest, AddPartitionsToTxnRequest, AddPartitionsToTxnResponse, DeleteGroupsRequest,
@@ -41,17 +41,9 @@ pub(super) fn begin(both: &mut Both, id: &str) -> Ids {
     let begin_one = |side: &mut Side| {
         for (kind, key) in [(0, GROUP), (1, id)] {
             let find = with(|request: &mut FindCoordinatorRequest| (request.key_type, request.key) = (kind, text(key)));
-            while side.ask(3, &find).answer().expect("an answer").error_code != 0 {
-                sleep(Duration::from_millis(20));
-            }
+            side.ask_until(3, &find, |told| told.error_code == 0);
         }
-        loop {
-            let told = side.ask(4, &init(id)).answer().expect("an answer");
-            if told.error_code == 0 {
-                return (side.name, told.producer_id);
-            }
-            sleep(Duration::from_millis(20));
-        }
+        (side.name, side.ask_until(4, &init(id), |told| told.error_code == 0).producer_id)
     };
     [&mut both.kafka, &mut both.ours].map(begin_one).into_iter().collect()
 }
@@ -131,9 +123,7 @@ fn only_kafka_takes_the_end_of_a_fenced_producer_for_that_of_an_older_client() {
         side.ask(3, &adding).answer().expect("an answer");
         assert_eq!(side.ask(3, &ending(SHARED, id, 1, true)).answer().expect("an answer").error_code, 0);
         // Until its markers are written.
-        while side.ask(3, &ending(SHARED, id, 1, true)).answer().expect("an answer").error_code != 0 {
-            sleep(Duration::from_millis(20));
-        }
+        side.ask_until(3, &ending(SHARED, id, 1, true), |told| told.error_code == 0);
         let told = side.ask(5, &ending(SHARED, id, 0, true)).answer().expect("an answer");
         (told.error_code, told.producer_epoch)
     });

@@ -6,8 +6,8 @@ use std::{
     net::SocketAddr,
     process::{Command, Stdio},
     sync::atomic::{AtomicBool, Ordering},
-    thread::{scope, sleep},
-    time::{Duration, Instant},
+    thread::scope,
+    time::Duration,
 };
 
 use ottla_contract::frames::{self, FetchFrom};
@@ -15,7 +15,7 @@ use ottla_core::{
     record::{Batch, BatchBuilder, Compression},
     time::Timestamp,
 };
-use ottla_tests::{client::RawClient, program::Program};
+use ottla_tests::{client::RawClient, insist::insist, program::Program};
 
 use super::{
     Tool,
@@ -25,7 +25,6 @@ use crate::{HOST, is_full, with_kafka::dump::Dump};
 
 const TOPIC: &str = "compacted";
 const BATCH: u64 = 100;
-const PATIENCE: Duration = Duration::from_secs(120);
 const CONFIGS: [&str; 4] =
     ["cleanup.policy=compact", "segment.bytes=1048576", "min.cleanable.dirty.ratio=0.3", "min.insync.replicas=2"];
 
@@ -41,20 +40,19 @@ fn key(record: u64, keys: u64) -> String {
 
 /// Sends until it is kept; whoever leads then. A batch that is there twice changes nothing.
 fn send(addresses: &[SocketAddr], client: &mut Option<RawClient>, batch: &Batch) {
-    let begun = Instant::now();
     let request = frames::produce(2, -1, TOPIC, 0, &batch.to_bytes());
-    loop {
-        assert!(begun.elapsed() < PATIENCE, "nobody takes a batch");
-        let answer = client.as_mut().map(|client| client.ask(&request));
-        if answer.is_some_and(|answer| answer.is_ok_and(|answer| frames::produced(answer).error == 0)) {
-            return;
+    insist("a batch is taken", || {
+        match client.as_mut().map(|client| client.ask(&request).map(|answer| frames::produced(answer).error)) {
+            Some(Ok(0)) => Ok(()),
+            refused => {
+                *client = leader(addresses);
+                Err(refused)
+            }
         }
-        *client = leader(addresses);
-    }
+    });
 }
 
 fn leader(addresses: &[SocketAddr]) -> Option<RawClient> {
-    sleep(Duration::from_millis(20));
     let id = addresses.iter().find_map(|address| Some(partitions(*address, TOPIC).ok()?.get(&0)?.0))?;
     RawClient::connect(*addresses.get(usize::try_from(id).ok()?.checked_sub(1)?)?).ok()
 }
@@ -120,17 +118,12 @@ fn the_last_value_of_each_key_outlives_every_kill() {
         }
     });
     let written: BTreeMap<String, u64> = (0..records).map(|record| (key(record, keys), record)).collect();
-    let begun = Instant::now();
-    let left = loop {
+    let left = insist("less than a third is left", || {
         let (count, latest) = read(&addresses);
         assert!(latest == written, "{} keys are there, {} were written", latest.len(), written.len());
-        if count < records / 3 || begun.elapsed() > PATIENCE {
-            break count;
-        }
-        sleep(Duration::from_millis(500));
-    };
+        if count < records / 3 { Ok(count) } else { Err(count) }
+    });
     println!("{kills} kills; of {records} records over {keys} keys {left} are left");
-    assert!(left < records / 3, "{left} of {records} are left");
     host.stop();
     let broker = std::fs::read_dir(dir.path()).unwrap().map(|entry| entry.unwrap().path()).find(|path| path.is_dir());
     let dump = Dump::of(&broker.expect("a broker's folder"), TOPIC);

@@ -4,33 +4,21 @@ use std::{
     collections::BTreeMap,
     net::SocketAddr,
     process::{Command, Stdio},
-    time::{Duration, Instant},
 };
 
 use ottla_contract::frames::{self, BatchReader, FetchFrom};
 use ottla_tests::{
     client::{RawClient, now},
+    insist::insist,
     program::Program,
 };
 
 use super::{Tool, value};
 use crate::HOST;
 
-const PATIENCE: Duration = Duration::from_secs(120);
 const PARTITIONS: i32 = 6;
 /// TOPIC_ALREADY_EXISTS.
 const ALREADY_EXISTS: i16 = 36;
-
-/// Asks until it is answered without an error.
-fn insist<T>(what: &str, mut ask: impl FnMut() -> Result<T, String>) -> T {
-    let begun = Instant::now();
-    loop {
-        match ask() {
-            Ok(done) => return done,
-            Err(why) => assert!(begun.elapsed() < PATIENCE, "{what}: {why}"),
-        }
-    }
-}
 
 fn ask(address: SocketAddr, frame: &[u8]) -> Result<bytes::Bytes, String> {
     let asked = RawClient::connect(address).and_then(|mut client| client.ask(frame));

@@ -15,7 +15,7 @@ use kafka_wire::{MetadataRequest, MetadataResponse, metadata_request::MetadataRe
 use kafka_wire_core::{ApiVersion, DecodeLimits, KafkaDecode, KafkaEncode, StrBytes};
 use ottla_contract::frames::{self, BatchReader, FetchFrom};
 use ottla_core::rng::Rng;
-use ottla_tests::{client::RawClient, program::Program};
+use ottla_tests::{client::RawClient, insist::insist_on, program::Program};
 use rustix::process::{Pid, Signal, kill_process};
 
 use super::Tool;
@@ -23,7 +23,6 @@ use crate::{HOST, is_full, tools::kafka};
 
 const TOPIC: &str = "verified";
 const BROKERS: u64 = 3;
-const PATIENCE: Duration = Duration::from_secs(120);
 /// What the producer sends in a second, if it can.
 const THROUGHPUT: &str = "500";
 
@@ -109,16 +108,11 @@ pub fn partitions(address: SocketAddr, topic: &str) -> std::io::Result<BTreeMap<
 
 /// Waits until every broker knows that all replicas are in sync.
 pub fn wait_until_whole(addresses: &[SocketAddr], topic: &str) {
-    let begun = Instant::now();
-    let is_whole = |address: &SocketAddr| {
-        partitions(*address, topic)
-            .is_ok_and(|known| !known.is_empty() && known.values().all(|(_, in_sync)| *in_sync as u64 == BROKERS))
-    };
-    while !addresses.iter().all(is_whole) {
-        let known = || addresses.iter().map(|address| partitions(*address, topic)).collect::<Vec<_>>();
-        assert!(begun.elapsed() < PATIENCE, "not all replicas come back: {:?}", known());
-        sleep(Duration::from_millis(20));
-    }
+    let ask_all =
+        || addresses.iter().map(|address| partitions(*address, topic).unwrap_or_default()).collect::<Vec<_>>();
+    insist_on("all replicas are back", ask_all, |all| {
+        all.iter().all(|known| !known.is_empty() && known.values().all(|(_, in_sync)| *in_sync as u64 == BROKERS))
+    });
 }
 
 /// Kills a broker, and starts it again after a while.

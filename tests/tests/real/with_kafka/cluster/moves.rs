@@ -7,7 +7,10 @@ use std::{
 };
 
 use ottla_contract::frames;
-use ottla_tests::client::{RawClient, now};
+use ottla_tests::{
+    client::{RawClient, now},
+    insist::insist_on,
+};
 
 use super::{
     super::{
@@ -16,6 +19,14 @@ use super::{
     },
     Tool, start,
 };
+
+/// `--verify` takes the throttles away then.
+fn wait_until_moved(address: SocketAddr, file: &[&str], topic: &str) {
+    let verify = || Tool::ReassignPartitions.said(address, &[file, &["--verify"]].concat());
+    insist_on("it has moved", verify, |said| {
+        said.contains(&format!("Reassignment of partition {topic}-0 is completed."))
+    });
+}
 
 /// The file that moves partition 0 of `topic`.
 fn plan(topic: &str, replicas: &str) -> tempfile::NamedTempFile {
@@ -93,11 +104,7 @@ fn a_partition_moves_and_its_preferred_leader_leads() {
         let file = ["--reassignment-json-file", plan.path().to_str().unwrap()];
         let begun = Tool::ReassignPartitions.said(second, &[&file[..], &["--execute"]].concat());
         assert!(begun.ends_with("Successfully started partition reassignment for goes-0\n"), "{begun}");
-        let is_over = || {
-            let status = Tool::ReassignPartitions.said(third, &[&file[..], &["--verify"]].concat());
-            status.contains("Reassignment of partition goes-0 is completed.")
-        };
-        assert!((0..20).any(|_| is_over()), "it does not end");
+        wait_until_moved(third, &file, "goes");
         assert_eq!(placed(first, "goes"), after);
     }
     let elected =
@@ -127,9 +134,7 @@ fn a_throttled_move_takes_its_time() {
         |entity: &[&str]| Tool::Configs.said(first, &[&["--describe"], entity].concat()).contains("throttled");
     let (topic, broker) = (["--topic", "slow"], ["--broker", "1"]);
     assert!(throttles(&topic) && throttles(&broker));
-    let is_over =
-        || Tool::ReassignPartitions.said(first, &[&file[..], &["--verify"]].concat()).contains("slow-0 is completed.");
-    assert!((0..60).any(|_| is_over()), "it does not end");
+    wait_until_moved(first, &file, "slow");
     assert!(begun.elapsed() > Duration::from_secs(2), "{:?}", begun.elapsed());
     assert!(!throttles(&topic) && !throttles(&broker));
     assert_eq!(placed(first, "slow"), "2 of 2, in sync 2");

@@ -1,11 +1,8 @@
 //! Who votes is changed by Kafka's own tool, while the cluster runs (KIP-853).
 
-use std::{
-    net::SocketAddr,
-    time::{Duration, Instant},
-};
+use std::net::SocketAddr;
 
-use ottla_tests::program::Program;
+use ottla_tests::{insist::insist_on, program::Program};
 
 use super::{STATUS, Tool, value};
 use crate::HOST;
@@ -33,16 +30,10 @@ fn refused(address: SocketAddr, arguments: &[&str]) -> String {
 
 /// The log names its voters from here on. Where one was elected just now, it has yet to hear of the others.
 fn name_voters(address: SocketAddr) {
-    let begun = Instant::now();
-    loop {
-        let ended = Tool::Features.ask(address, &["upgrade", "--feature", "kraft.version=1"]);
-        if ended.code == 0 {
-            return assert_eq!(ended.out, "kraft.version was upgraded to 1.\n");
-        }
-        let said = ended.all();
-        let is_early = said.contains("once the leader has heard of all of them");
-        assert!(is_early && begun.elapsed() < Duration::from_secs(60), "{said}");
-    }
+    let upgrade = || Tool::Features.ask(address, &["upgrade", "--feature", "kraft.version=1"]);
+    let is_early = |said: String| said.contains("once the leader has heard of all of them");
+    let ended = insist_on("the leader has heard of all", upgrade, |ended| !is_early(ended.all()));
+    assert_eq!(ended.expect_success(), "kraft.version was upgraded to 1.\n");
 }
 
 #[test]
