@@ -32,6 +32,14 @@ pub struct ConfigRow<C> {
     pub(crate) get: fn(&C) -> String,
 }
 
+impl<C: Default> ConfigRow<C> {
+    /// A negative number never gets to the check of a row without a sign, which may want more than 0.
+    pub(crate) fn refusal(&self, why: String) -> ConfigError {
+        let of_zero = if why == value::NEGATIVE { (self.set)(&mut C::default(), "0").err() } else { None };
+        ConfigError::InvalidValue { name: self.name, why: of_zero.unwrap_or(why) }
+    }
+}
+
 /// A name we do not know, or a value the row does not take.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ConfigError {
@@ -78,7 +86,7 @@ macro_rules! configs {
 
             pub fn set(&mut self, name: &str, text: &str) -> Result<(), $crate::config::ConfigError> {
                 let row = Self::row(name).ok_or_else(|| $crate::config::ConfigError::UnknownName(name.to_owned()))?;
-                (row.set)(self, text).map_err(|why| $crate::config::ConfigError::InvalidValue { name: row.name, why })
+                (row.set)(self, text).map_err(|why| row.refusal(why))
             }
 
             pub fn get(&self, name: &str) -> Option<String> {

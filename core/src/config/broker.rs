@@ -8,6 +8,7 @@ use super::{
     group::MigrationPolicy,
     value::{Limit, Ratio, ReplicaSelector, positive, record_size, within},
 };
+use crate::time::long_millis;
 
 configs! { BrokerConfig;
     /// Processors: each owns some connections and a response queue.
@@ -66,8 +67,8 @@ configs! { BrokerConfig;
     flush_messages: u64 = "log.flush.interval.messages", true, "9223372036854775807", positive;
     /// Of topics that do not set their own.
     min_in_sync_replicas: u32 = "min.insync.replicas", true, "1", positive;
-    /// A replica that has not had everything for so long is not in sync.
-    replica_lag_max: Duration = "replica.lag.time.max.ms", false, "30000";
+    /// A replica that has not had everything for so long is not in sync. No less than its fetch may wait.
+    replica_lag_max: Duration = "replica.lag.time.max.ms", false, "30000", |lag| within(long_millis(*lag), 500, i64::MAX);
     /// So much of one partition is fetched of its leader at a time, or else one batch.
     replica_fetch_bytes_max: u32 = "replica.fetch.max.bytes", false, "1048576";
     /// Bytes per second to throttled replicas that are not in sync (`leader.replication.throttled.replicas` of their topic).

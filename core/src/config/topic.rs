@@ -54,7 +54,7 @@ configs! { TopicConfig;
     /// How much of the log is kept: up to this many bytes per partition, whole segments at a time.
     retention_bytes: Limit = "retention.bytes", true, "-1";
     /// How long records are kept, by the largest timestamp of their segment.
-    retention: Limit = "retention.ms", true, "604800000";
+    retention: Limit<-1> = "retention.ms", true, "604800000";
     /// Size at which the active segment is sealed and a new one begins.
     segment_bytes: u32 = "segment.bytes", true, "1073741824", positive;
     /// Age at which the active segment is sealed even when it is not full.
@@ -131,6 +131,26 @@ impl TopicConfig {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_negative_number_is_told_the_least_that_is_taken_and_changes_nothing() {
+        let mut config = TopicConfig::default();
+        for (name, least) in [("segment.ms", 1), ("delete.retention.ms", 0), ("retention.ms", -1)] {
+            let refused = config.set(name, "-2").unwrap_err();
+            assert_eq!(refused.to_string(), format!("{name}: Value must be at least {least}"));
+        }
+        assert_eq!(config, TopicConfig::default());
+    }
+
+    #[test]
+    fn any_negative_retention_of_a_broker_is_no_limit_to_its_topics() {
+        let mut broker = BrokerConfig::default();
+        for name in ["log.retention.ms", "log.retention.bytes"] {
+            broker.set(name, "-2").unwrap();
+        }
+        let config = TopicConfig::of_broker(&broker);
+        assert_eq!((config.retention.0, config.retention_bytes.0), (None, None));
+    }
 
     #[test]
     fn every_row_has_its_synonym_and_the_same_default() {

@@ -67,6 +67,9 @@ pub fn record_size(bytes: &u32) -> Result<(), String> {
     within((*bytes).into(), 1, 2_147_483_639)
 }
 
+/// What a type without a sign says of a number that has one.
+pub(crate) const NEGATIVE: &str = "Value must be at least 0";
+
 /// A type that stands in a table. What is wrong with a text is said in Kafka's words (`ConfigDef`).
 pub trait Value: Sized {
     const KIND: Kind;
@@ -80,7 +83,7 @@ macro_rules! numbers {
             const KIND: Kind = Kind::$variant;
             fn parse(text: &str) -> Result<Self, String> {
                 let parsed: $parsed = text.trim().parse().map_err(|_| format!("Not a number of type {}", $name))?;
-                Self::try_from(parsed).map_err(|_| "Value must be at least 0".to_owned())
+                Self::try_from(parsed).map_err(|_| NEGATIVE.to_owned())
             }
             fn print(&self) -> String { self.to_string() }
         }
@@ -169,7 +172,7 @@ impl Value for Ratio {
         match ratio {
             0.0..=1.0 => Ok(Self(ratio)),
             _ if ratio > 1.0 => Err("Value must be no more than 1".to_owned()),
-            _ => Err("Value must be at least 0".to_owned()),
+            _ => Err(NEGATIVE.to_owned()),
         }
     }
     fn print(&self) -> String {
@@ -186,18 +189,15 @@ pub fn print_double(number: f64) -> String {
     if scientific.contains('.') { scientific } else { scientific.replace('E', ".0E") }
 }
 
-/// A limit that may be absent, written as -1.
+/// A limit that may be absent, written as -1, or as any negative number down to `LEAST`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Limit(pub Option<u64>);
+pub struct Limit<const LEAST: i64 = { i64::MIN }>(pub Option<u64>);
 
-impl Value for Limit {
+impl<const LEAST: i64> Value for Limit<LEAST> {
     const KIND: Kind = Kind::Long;
     fn parse(text: &str) -> Result<Self, String> {
-        match i64::parse(text)? {
-            -1 => Ok(Self(None)),
-            number if number >= 0 => Ok(Self(Some(number as u64))),
-            _ => Err("Value must be at least -1".to_owned()),
-        }
+        let number = i64::parse(text)?;
+        within(number, LEAST, i64::MAX).map(|()| Self(number.try_into().ok()))
     }
     fn print(&self) -> String {
         self.0.map_or("-1".to_owned(), |number| number.to_string())

@@ -79,14 +79,22 @@ impl<M: Callee> Caller<M> {
         call
     }
 
-    /// No other application has a turn meanwhile.
     pub fn wait_for(&mut self, cluster: &mut Cluster, asked: M::Asked, within: Duration) -> M::Reply {
+        self.result_of(cluster, asked.clone(), within).unwrap_or_else(|why| panic!("{cluster}: {why:?} to {asked:?}"))
+    }
+
+    /// No other application has a turn meanwhile.
+    pub fn result_of(
+        &mut self,
+        cluster: &mut Cluster,
+        asked: M::Asked,
+        within: Duration,
+    ) -> Result<M::Reply, ClientError> {
         self.ask(cluster, asked, within);
         while !self.pending.is_empty() {
             cluster.run(Duration::from_millis(10), &mut [self]);
         }
-        let (_, asked, result) = self.answers.pop().unwrap();
-        result.unwrap_or_else(|why| panic!("{cluster}: {why:?} to {asked:?}"))
+        self.answers.pop().unwrap().2
     }
 
     pub fn cancel_one(&mut self, cluster: &mut Cluster) {

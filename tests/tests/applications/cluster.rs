@@ -31,6 +31,8 @@ pub struct Cluster {
     pub calm_at: Instant,
     seed: u64,
     is_told: bool,
+    size: i32,
+    config: BrokerConfig,
     brokers: Vec<Broker>,
     /// Both ends, and how long it is from one to the other.
     links: BTreeMap<ConnectionId, ([Process; 2], Duration)>,
@@ -55,11 +57,32 @@ pub trait Application {
 
 impl Cluster {
     pub fn new(seed: u64, is_told: bool) -> Self {
+        let size = if seed.is_multiple_of(3) { 3 } else { 1 };
+        Self::start(seed, is_told, size, Self::config(size))
+    }
+
+    pub fn of(size: i32, config: BrokerConfig) -> Self {
+        Self::start(1, false, size, config)
+    }
+
+    fn start(seed: u64, is_told: bool, size: i32, config: BrokerConfig) -> Self {
         let (brokers, links, inboxes) = Default::default();
         let (rng, now) = (Rng::new(seed), Instant(0));
-        let mut cluster =
-            Self { rng, now, calm_at: now, seed, is_told, brokers, links, inboxes, numbers: 0, fault_at: now };
-        for index in 0..cluster.size() as usize {
+        let mut cluster = Self {
+            rng,
+            now,
+            calm_at: now,
+            seed,
+            is_told,
+            size,
+            config,
+            brokers,
+            links,
+            inboxes,
+            numbers: 0,
+            fault_at: now,
+        };
+        for index in 0..cluster.size as usize {
             let (process, node) = (cluster.spawn(), cluster.node(index));
             cluster.brokers.push(Broker { process, node, disk: Disk::default(), wakes_at: now });
         }
@@ -67,28 +90,28 @@ impl Cluster {
         cluster
     }
 
-    fn size(&self) -> i32 {
-        if self.seed.is_multiple_of(3) { 3 } else { 1 }
-    }
-
-    fn ids(&self) -> impl Iterator<Item = BrokerId> + use<> {
-        (1..=self.size()).map(BrokerId)
-    }
-
-    fn node(&mut self, index: usize) -> Node {
-        let id = BrokerId(index as i32 + 1);
-        let config = BrokerConfig {
+    pub fn config(size: i32) -> BrokerConfig {
+        BrokerConfig {
             flush_messages: 1,
             offsets_partitions: 1,
             transactions_partitions: 1,
-            replication_factor_default: self.size(),
+            replication_factor_default: size,
             group_initial_rebalance_delay: 100,
             consumer_session_timeout: SESSION_TIMEOUT.as_millis() as u32,
             consumer_heartbeat_interval: 500,
             ..BrokerConfig::default()
-        };
+        }
+    }
+
+    fn ids(&self) -> impl Iterator<Item = BrokerId> + use<> {
+        (1..=self.size).map(BrokerId)
+    }
+
+    fn node(&mut self, index: usize) -> Node {
+        let id = BrokerId(index as i32 + 1);
+        let config = self.config.clone();
         let voters = self.ids().map(|id| (id, peer_address(id))).collect();
-        let cluster = (self.size() > 1).then(|| ClusterOptions::new(voters, peer_address(id)));
+        let cluster = (self.size > 1).then(|| ClusterOptions::new(voters, peer_address(id)));
         let (seed, cluster_id) = (self.rng.next_u64(), Some("b3R0bGEtYXBwbGljYXRpbw".to_owned()));
         Node::new(NodeOptions { id, config, cluster, seed, cluster_id, trace_kept: 0, ..NodeOptions::new(address(id)) })
     }

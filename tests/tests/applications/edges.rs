@@ -1,5 +1,7 @@
 //! Clients of which one config is as small or as large as it may be, and topics that no broker can have.
 
+mod brokers;
+
 use std::{panic::catch_unwind, time::Duration};
 
 use ottla_core::{
@@ -25,7 +27,7 @@ const RECORDS: usize = 5;
 
 /// With a topic `a`.
 fn cluster() -> Cluster {
-    let mut cluster = Cluster::new(1, false);
+    let mut cluster = Cluster::of(1, Cluster::config(1));
     let operator = Client::new(cluster.client_options());
     Caller::new(&mut cluster, operator).wait_for(&mut cluster, creation(&["a"]), API_TIMEOUT);
     cluster

@@ -1,5 +1,7 @@
 //! DescribeConfigs and IncrementalAlterConfigs.
 
+mod values;
+
 use std::sync::Mutex;
 
 use kafka_wire::{
@@ -225,18 +227,10 @@ fn lists_begin_as_their_default_and_values_are_told_in_one_way() {
 }
 
 #[test]
-fn configs_without_effect_take_the_values_that_kafka_takes() {
+fn configs_without_effect_are_kept_and_told() {
     let story = |name: &'static str| {
         move |both: &mut Both| {
             both.create(name, 1, &[("preallocate", "true")]);
-            let others = ["segment.index.bytes", "segment.jitter.ms"];
-            for config in InertConfig::ROWS.iter().map(|row| row.name).chain(others) {
-                for value in ["-131073", "-3", "-2", "-1", "0", "3", "4", "10", "18", "23", "4294967296", "false"] {
-                    let mut request = altering(TOPIC, name, &[(config, SET, Some(value))]);
-                    request.validate_only = true;
-                    alter(both, 1, &request, &format!("{config}={value}"));
-                }
-            }
             let edits = [("flush.ms", SET, Some("0100")), ("remote.storage.enable", SET, Some("false"))];
             alter(both, 1, &altering(TOPIC, name, &edits), "set");
             both.catch_up();
