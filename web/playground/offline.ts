@@ -10,7 +10,7 @@
 
 /** Each file, relative to this script, with the digest of its bytes. The page comes last: once it is kept, all that it needs is. */
 declare const __FILES__: [file: string, integrity: string][];
-declare const registration: { scope: string };
+declare const registration: ServiceWorkerRegistration;
 declare const clients: { claim(): Promise<void> };
 
 type Extendable = Event & { waitUntil(what: Promise<unknown>): void };
@@ -41,7 +41,10 @@ async function keepAll(): Promise<void> {
 /** Once no tab has the page that needed them. */
 async function dropOld(): Promise<void> {
   const kept = await caches.open(KEPT);
-  for (const request of await kept.keys()) if (!files.has(request.url)) await kept.delete(request);
+  const requests = await kept.keys();
+  // Some may be those of a newer build, which drops the old ones in its turn.
+  if (registration.installing ?? registration.waiting) return;
+  for (const request of requests) if (!files.has(request.url)) await kept.delete(request);
 }
 
 /** Many hosts send their front page, as if all were well, for a file that they lack. */

@@ -43,7 +43,9 @@ async function startEngine(module: 'live' | 'lab', wasm?: ClusterOptions['wasm']
 
 async function here(): Promise<Engine> {
   const { port1, port2 } = new MessageChannel();
-  const { serve } = await import('./serve.js');
+  const { serve } = await import('./serve.js').catch((why: Error) => {
+    throw new OttlaError('no-engine', why.message);
+  });
   serve(port2);
   port2.start();
   port1.start();

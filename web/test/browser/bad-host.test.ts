@@ -62,3 +62,26 @@ test('a Lab that the host does not have', async () => {
   await server.close();
   rmSync(page, { recursive: true });
 });
+
+test('an engine that the host has no more, since it got another build', async () => {
+  const server = await serve(PAGE, { silentOn: /^offline\.js$/ });
+  const tab = await browser.tab();
+  await tab.driver.resize(360, 800);
+  await tab.open(`${server.origin}/#live/storage`);
+  await tab.choose('#language', 'en');
+  await tab.has('.cluster-state', 'Cluster running');
+  await tab.has('.storage');
+  server.answerBy((_, response) => response.writeHead(404).end());
+  await tab.look('ottla.cluster.kill()');
+  await tab.has('main button.primary');
+  await tab.tabTo('main button.primary');
+  await tab.driver.press('Enter');
+  await tab.has('main', 'no-engine');
+  await tab.has('main', 'Load the page again');
+  await tab.choose('#language', 'zh-Hans');
+  await tab.has('main', '请重新加载网页');
+  expect(await violations(tab)).toEqual([]);
+  await tab.screenshot('bad-host-another-build');
+  await tab.driver.close();
+  await server.close();
+});

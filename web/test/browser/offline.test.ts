@@ -91,8 +91,13 @@ describe.each(BROWSERS)('in %s', { timeout: 4 * PATIENCE }, (_, startBrowser) =>
     const root = mkdtempSync(join(tmpdir(), 'ottla-builds-'));
     const page = join(root, 'some', 'where');
     cpSync(PAGE, page, { recursive: true });
+    writeFileSync(join(root, 'beside.html'), '<!doctype html>');
     const server = await serve(root);
     try {
+      // It sees what is kept, and keeps no worker in office.
+      const beside = tab;
+      await beside.driver.goto(`${server.origin}/beside.html`);
+      tab = await browser.tab();
       await tab.driver.prepare(KEEP_SOON);
       await tab.open(`${server.origin}/some/where/`);
       await tab.has('.cluster-state', 'Cluster running');
@@ -101,6 +106,10 @@ describe.each(BROWSERS)('in %s', { timeout: 4 * PATIENCE }, (_, startBrowser) =>
       await tab.has('.cluster-state', 'Cluster running');
       buildAnother(page);
       await tab.show('metrics');
+      const hasOldFile = `
+        const requests = await (await caches.open('ottla ' + location.origin + '/some/where/')).keys();
+        return requests.some(({ url }) => /metrics-.*js$/.test(url))`;
+      expect(await beside.look(hasOldFile)).toBe(true);
       await tab.driver.reload();
       const isNewer = `return document.querySelector('meta[name=build]') !== null`;
       await tab.until('the newer page', isNewer);
@@ -110,6 +119,8 @@ describe.each(BROWSERS)('in %s', { timeout: 4 * PATIENCE }, (_, startBrowser) =>
       await tab.driver.reload();
       await tab.until('the newer page', isNewer);
       await tab.has('.cluster-state', 'Cluster running');
+      await tab.driver.close();
+      await expect.poll(() => beside.look(hasOldFile)).toBe(false);
     } finally {
       await server.close().catch(() => {});
       rmSync(root, { recursive: true });

@@ -303,7 +303,7 @@ export const en = {
   'error.no-storage':
     'This browser gives the page no storage. Blocked site data, an address without HTTPS and some private windows do that.',
   'error.no-engine':
-    'The engine could not be loaded: its files did not come, or this browser does not run its WebAssembly.',
+    'The engine could not be loaded: its files did not come, or this browser does not run its WebAssembly. Load the page again: the site may have newer files.',
   'error.read-only': 'This cluster is open for reading only.',
   'error.no-room': 'The browser has no room left for this site. Free some space on the disk, or delete a cluster.',
   'error.no-room-for-both':

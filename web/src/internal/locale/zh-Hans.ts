@@ -289,7 +289,8 @@ export const zhHans: Catalogue = {
   'error.unknown': '发生了意外的错误。',
   'error.in-use': '另一个标签页已打开这个集群。',
   'error.no-storage': '浏览器没有给本页提供存储。阻止网站数据、网址未使用 HTTPS 或某些隐私窗口会造成这种情况。',
-  'error.no-engine': '无法加载引擎：文件未能下载，或这个浏览器不能运行它的 WebAssembly。',
+  'error.no-engine':
+    '无法加载引擎：文件未能下载，或这个浏览器不能运行它的 WebAssembly。请重新加载网页：网站的文件可能已经更新。',
   'error.read-only': '这个集群以只读方式打开。',
   'error.no-room': '浏览器已没有空间可供本站使用。请腾出磁盘空间，或删除一个集群。',
   'error.no-room-for-both':
