@@ -1,14 +1,14 @@
 //! The guided lessons of the playground, as journals: `tests/lessons` has everything that their buttons command, and what it
 //! comes to. They do the same natively as in the page, whose tests compare with the same files (P5).
 //!
-//! An engine that does something else on the way ends elsewhere. If that is as it should be, `OTTLA_LESSONS=write cargo test
-//! --package ottla-tests --test lessons` writes the new ends.
+//! An engine that does something else on the way ends elsewhere. If that is as it should be, raise `BUILD`, so that the links
+//! which people have are known for another build's. Then `OTTLA_LESSONS=write cargo test --test lessons` writes the new ends.
 
 use std::{fs, path::Path};
 
 use ottla_core::world::{
     World,
-    scenario::{End, Scenario},
+    scenario::{BUILD, End, Scenario},
 };
 
 #[test]
@@ -25,9 +25,12 @@ fn every_lesson_comes_to_its_end() {
         world.run_until(end.at);
         assert_eq!(world.violation(), None, "{}", path.display());
         let found = End { steps: world.steps(), digest: world.digest(), ..end };
-        match is_writing {
-            true => fs::write(&path, Scenario { end: Some(found), ..journal }.to_string()).expect("it can be written"),
-            false => assert_eq!(found, end, "{}", path.display()),
+        if journal.build.as_deref() == Some(BUILD) {
+            assert_eq!(found, end, "{}: an engine that ends elsewhere is another `BUILD`", path.display());
+        } else {
+            assert!(is_writing, "{} is of another build: see `OTTLA_LESSONS`", path.display());
+            let written = Scenario { build: Some(BUILD.to_owned()), end: Some(found), ..journal };
+            fs::write(&path, written.to_string()).expect("it can be written");
         }
         count += 1;
     }

@@ -13,7 +13,8 @@ use web_sys::{Event, IdbDatabase, IdbFactory, IdbOpenDbRequest, IdbTransaction};
 use super::{CHUNKS, Durability, NAMES, event::First, storage_error};
 use crate::clock::patience;
 
-/// Of what the stores hold. A database of a later version is refused in words; an older one would be upgraded here.
+/// Of what the stores hold. A database of a later version is refused in words. Who raises it must have `open` look at
+/// `oldVersion`: it takes every upgrade for a creation (decision 39).
 const FORMAT_VERSION: u32 = 1;
 /// A connection that was just closed may still block for a moment; one that another tab holds does for ever.
 const BLOCKED_PATIENCE: Duration = Duration::from_secs(3);

@@ -1,6 +1,6 @@
 /** Every lesson in the real engine, without a page: each step is done by what its button does, and not before. */
 
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { beforeAll, expect, test } from 'vitest';
 import type { LabDoor } from '../../src/internal/lab.js';
 import { Branch } from '../../src/internal/lab/branch.js';
@@ -10,6 +10,8 @@ import { nodeDoor } from '../node-lab.js';
 
 let door: LabDoor;
 beforeAll(async () => void (door = await nodeDoor()));
+
+const withoutEnd = (journal: string) => journal.replace(/ steps \d+ digest \w+$/m, '');
 
 test.each(LESSONS.map((lesson, index) => [lesson.id, index + 1] as const))('%s', async (_, number) => {
   const lesson = LESSONS[number - 1]!;
@@ -28,7 +30,12 @@ test.each(LESSONS.map((lesson, index) => [lesson.id, index + 1] as const))('%s',
     if (process.env['SHOW']) console.log(index + 1, course.done, show(course));
   }
   expect(isFinished).toBe(true);
-  await expect(await branch.lab.journal()).toMatchFileSnapshot(`../../../tests/lessons/${lesson.id}.txt`);
+  const [journal, path] = [await branch.lab.journal(), `../../../tests/lessons/${lesson.id}.txt`];
+  const file = new URL(path, import.meta.url);
+  const before = existsSync(file) ? readFileSync(file, 'utf8') : '';
+  if (withoutEnd(journal) === withoutEnd(before))
+    expect(journal, 'an engine that ends elsewhere is another `BUILD`').toBe(before);
+  await expect(journal).toMatchFileSnapshot(path);
   await branch.close();
 });
 
