@@ -369,6 +369,10 @@ impl Invariants {
                 self.replication.losses.lose_all();
             }
         }
+        if loss == Loss::Process && self.row == Row::Append {
+            let own = self.ghosts.keys().filter(|(of, _)| *of == index);
+            own.for_each(|(_, id)| self.replication.losses.on_killed(*id, index));
+        }
         // If it had not opened its dir, the promises of the life before stand.
         let Some(topics) = server.node.as_ref().and_then(|node| node.topics()) else { return };
         for partition in topics.partitions.iter() {

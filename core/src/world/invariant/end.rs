@@ -13,6 +13,12 @@ use crate::{
     },
 };
 
+/// The logs that its coordinators to be still read.
+fn loading(server: &Server) -> impl Iterator<Item = TopicPartition> {
+    let broker = server.node.as_ref().and_then(|node| node.broker()).into_iter();
+    broker.flat_map(|broker| broker.groups().loading().chain(broker.transactions().loading()))
+}
+
 impl Invariants {
     pub(in crate::world) fn on_healed(&mut self, now: Instant) {
         self.quorum.on_healed(now);
@@ -28,6 +34,9 @@ impl Invariants {
         let is_damaged = |server: &Server, id| self.damage.is_in_log(server, id);
         in_sync::check_settled(servers, is_damaged)?;
         if self.are_decisions_kept() {
+            if let Some(id) = servers.iter().flat_map(loading).next() {
+                return Err(("L3", format!("{id:?}: its coordinator is still loading")));
+            }
             transactions::check_settled(servers)?;
         }
         bounds::check(now, servers, is_damaged)?;
@@ -78,12 +87,7 @@ impl Invariants {
             self.violated(now, "P2", "nobody asks any more, and somebody waits".to_owned());
         }
         // Whoever needs a coordinator whose log is damaged waits until another broker leads it.
-        let is_held_up = |server: &Server| {
-            let broker = server.node.as_ref().and_then(|node| node.broker()).into_iter();
-            let mut loading =
-                broker.flat_map(|broker| broker.groups().loading().chain(broker.transactions().loading()));
-            loading.any(|id| self.damage.is_in_log(server, id))
-        };
+        let is_held_up = |server: &Server| loading(server).any(|id| self.damage.is_in_log(server, id));
         if servers.iter().any(is_held_up) {
             self.mark("a coordinator cannot read its log");
             return true;

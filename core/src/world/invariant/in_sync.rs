@@ -107,7 +107,7 @@ pub(super) fn is_stranded(image: &Image, decided: &PartitionRegistration) -> boo
         && !decided.replicas.iter().all(|replica| has_another_disk(image, decided, *replica))
 }
 
-fn has_another_disk(image: &Image, decided: &PartitionRegistration, replica: BrokerId) -> bool {
+pub(super) fn has_another_disk(image: &Image, decided: &PartitionRegistration, replica: BrokerId) -> bool {
     image.broker(replica).is_some_and(|broker| !broker.has_online(decided.directory(replica).unwrap_or_default()))
 }
 

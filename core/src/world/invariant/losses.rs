@@ -16,8 +16,10 @@ use crate::{
 pub(super) struct Losses {
     /// The fewest replicas on which anything of a partition was committed by right: so many suspects expose it. One, if none is known.
     copies_min: SortedMap<TopicPartition, usize>,
-    /// By partition, servers. What counts is what the controller must fear, not what a crash really took.
+    /// By partition, servers. What counts is what a crash may have taken, not what it really took.
     suspects: SortedMap<(TopicPartition, u32), Evidence>,
+    /// Only their process was ended. They excuse no loss, but a controller cannot tell them from suspects.
+    killed: SortedSet<(TopicPartition, u32)>,
     exposed: SortedSet<TopicPartition>,
     lost: SortedSet<TopicPartition>,
     is_all_lost: bool,
@@ -63,6 +65,16 @@ impl Losses {
         }
     }
 
+    pub fn on_killed(&mut self, id: TopicPartition, server: u32) {
+        self.killed.insert((id, server));
+    }
+
+    /// Whether as many replicas have ended uncleanly as the controller keeps in mind: none need be eligible then (KIP-966).
+    pub fn may_none_be_eligible(&self, id: TopicPartition, servers: impl Iterator<Item = u32>) -> bool {
+        let unclean = servers.filter(|server| self.is_suspect(id, *server) || self.killed.contains(&(id, *server)));
+        unclean.count() >= self.copies_min.get(&id).copied().unwrap_or(1)
+    }
+
     /// Anybody may lead it, whatever it has.
     pub fn expose(&mut self, id: TopicPartition) {
         self.exposed.insert(id);
@@ -71,6 +83,7 @@ impl Losses {
     /// It is in sync again, with all that was committed.
     pub fn clear(&mut self, id: TopicPartition, server: u32) {
         self.suspects.remove(&(id, server));
+        self.killed.remove(&(id, server));
     }
 
     /// Where commits are `relaxed`, a loss of power takes some of them, of metadata too, and its broker stays eligible for what
@@ -144,6 +157,18 @@ mod tests {
         assert!(!losses.is_exposed(id));
         losses.on_min_in_sync(id.topic, 1);
         assert!(losses.is_exposed(id));
+    }
+
+    #[test]
+    fn a_process_that_was_ended_excuses_no_loss_and_is_not_trusted_until_it_is_in_sync() {
+        let (mut losses, [id, _]) = two();
+        losses.suspect(id, 0, Evidence::None);
+        losses.on_killed(id, 0);
+        assert!(!losses.may_none_be_eligible(id, 0..3));
+        losses.on_killed(id, 1);
+        assert!(losses.may_none_be_eligible(id, 0..3) && !losses.excuse(id));
+        losses.clear(id, 1);
+        assert!(!losses.may_none_be_eligible(id, 0..3));
     }
 
     #[test]

@@ -1,8 +1,8 @@
 //! Partitions that nobody may lead though every broker is there. They wait for an operator who says that whoever is left will do.
 //!
-//! Kafka comes to that in three ways: all who had everything may have lost it (`losses.rs`), somebody has changed
-//! `min.insync.replicas` while nobody was in sync (`eligible.rs`), or eligible replicas were turned off and the last one in sync has lost
-//! its disk. A world's operator acts on these, and on no other.
+//! Kafka comes to that in four ways: all who had everything may have lost it (`losses.rs`); who led last has lost its disk, and the others
+//! who were eligible have ended uncleanly; somebody has changed `min.insync.replicas` while nobody was in sync (`eligible.rs`); or eligible
+//! replicas were turned off and the last one in sync has lost its disk. A world's operator acts on these, and on no other.
 
 use super::{Invariants, in_sync, quorum};
 use crate::{ids::PartitionIndex, time::Instant, world::server::Server};
@@ -24,7 +24,12 @@ impl Invariants {
             }
             let (eligibility, losses) = (&self.quorum.eligibility, &self.replication.losses);
             let is_last_suspect = matches!(decided.in_sync[..], [last] if losses.is_suspect(id, last.0 as u32 - 1));
-            let is_excused = eligibility.has_left_nobody(image, id) || eligibility.were_turned_off && is_last_suspect;
+            let is_last_leader_gone =
+                matches!(decided.last_known_eligible[..], [last] if in_sync::has_another_disk(image, decided, last));
+            let replicas = decided.replicas.iter().map(|replica| replica.0 as u32 - 1);
+            let is_excused = is_last_leader_gone && losses.may_none_be_eligible(id, replicas)
+                || eligibility.has_left_nobody(image, id)
+                || eligibility.were_turned_off && is_last_suspect;
             if self.replication.must_keep(id) && !is_excused {
                 self.violated(now, "L2", format!("{id:?}: nobody may lead, and nothing was lost: {decided:?}"));
             }

@@ -62,7 +62,8 @@ export const codesEn = {
   'invariant.Q8':
     'A leader never loads a snapshot; a snapshot’s id is its exclusive end and equals the log start once that is above 0.',
   'invariant.L12': 'A link that works one way only does not keep elections going.',
-  'invariant.L3': 'Every produce is answered, and acks=all succeeds where enough replicas are in sync.',
+  'invariant.L3':
+    'Every produce is answered, and acks=all succeeds where enough replicas are in sync. Every coordinator gets through its log.',
   'invariant.L7': 'Groups settle, and every partition is read to its end.',
   'invariant.L8': 'The LSO reaches the HW.',
   'invariant.L4': 'Every replica reaches the leader’s end, HW and log start, and joins the ISR.',

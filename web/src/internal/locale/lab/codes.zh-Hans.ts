@@ -52,7 +52,7 @@ export const codesZhHans: Record<keyof typeof codesEn, Message> = {
   'invariant.L1': '只有一个控制器；最后一次重启后，二十个选举超时之内纪元不再上升。',
   'invariant.Q8': '领导者从不加载快照；快照的 id 是它不含的末端，一旦大于 0 就等于日志起点。',
   'invariant.L12': '只有单向能通的链路不会让选举一直进行下去。',
-  'invariant.L3': '每个写入请求都得到应答；只要有足够的副本保持同步，acks=all 就会成功。',
+  'invariant.L3': '每个写入请求都得到应答；只要有足够的副本保持同步，acks=all 就会成功。每个协调者都会读完自己的日志。',
   'invariant.L7': '消费者组趋于稳定，每个分区都被读到末尾。',
   'invariant.L8': 'LSO 会到达高水位。',
   'invariant.L4': '每个副本都追上领导者副本的末尾、高水位和日志起点，并加入 ISR。',
