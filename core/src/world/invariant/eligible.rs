@@ -75,6 +75,12 @@ impl Eligibility {
         }
     }
 
+    /// How many of `replicas` have been in sync since `replica` last was.
+    pub fn in_sync_after(&self, id: TopicPartition, replica: BrokerId, replicas: &[BrokerId]) -> usize {
+        let last = |replica: BrokerId| self.in_sync.get(&(id, replica));
+        replicas.iter().filter(|other| last(**other) > last(replica)).count()
+    }
+
     /// Who is in sync only because a move was cancelled.
     pub fn declared_in_sync(&self, id: TopicPartition) -> Option<BrokerId> {
         self.reverts.get(&id)?.declared

@@ -69,10 +69,10 @@ impl Losses {
         self.killed.insert((id, server));
     }
 
-    /// Whether as many replicas have ended uncleanly as the controller keeps in mind: none need be eligible then (KIP-966).
-    pub fn may_none_be_eligible(&self, id: TopicPartition, servers: impl Iterator<Item = u32>) -> bool {
-        let unclean = servers.filter(|server| self.is_suspect(id, *server) || self.killed.contains(&(id, *server)));
-        unclean.count() >= self.copies_min.get(&id).copied().unwrap_or(1)
+    /// Whether a replica need not be eligible (KIP-966): it has ended uncleanly, or enough others were in sync `later` than it.
+    pub fn may_be_passed_over(&self, id: TopicPartition, server: u32, later: usize) -> bool {
+        let is_unclean = self.is_suspect(id, server) || self.killed.contains(&(id, server));
+        is_unclean || later >= self.copies_min.get(&id).copied().unwrap_or(1)
     }
 
     /// Anybody may lead it, whatever it has.
@@ -163,12 +163,11 @@ mod tests {
     fn a_process_that_was_ended_excuses_no_loss_and_is_not_trusted_until_it_is_in_sync() {
         let (mut losses, [id, _]) = two();
         losses.suspect(id, 0, Evidence::None);
-        losses.on_killed(id, 0);
-        assert!(!losses.may_none_be_eligible(id, 0..3));
         losses.on_killed(id, 1);
-        assert!(losses.may_none_be_eligible(id, 0..3) && !losses.excuse(id));
+        assert_eq!([0, 1, 2].map(|server| losses.may_be_passed_over(id, server, 1)), [true, true, false]);
+        assert!(!losses.excuse(id));
         losses.clear(id, 1);
-        assert!(!losses.may_none_be_eligible(id, 0..3));
+        assert_eq!([1, 2].map(|later| losses.may_be_passed_over(id, 1, later)), [false, true]);
     }
 
     #[test]

@@ -26,8 +26,11 @@ impl Invariants {
             let is_last_suspect = matches!(decided.in_sync[..], [last] if losses.is_suspect(id, last.0 as u32 - 1));
             let is_last_leader_gone =
                 matches!(decided.last_known_eligible[..], [last] if in_sync::has_another_disk(image, decided, last));
-            let replicas = decided.replicas.iter().map(|replica| replica.0 as u32 - 1);
-            let is_excused = is_last_leader_gone && losses.may_none_be_eligible(id, replicas)
+            let may_none_be_eligible = decided.replicas.iter().all(|replica| {
+                let later = eligibility.in_sync_after(id, *replica, &decided.replicas);
+                losses.may_be_passed_over(id, replica.0 as u32 - 1, later)
+            });
+            let is_excused = is_last_leader_gone && may_none_be_eligible
                 || eligibility.has_left_nobody(image, id)
                 || eligibility.were_turned_off && is_last_suspect;
             if self.replication.must_keep(id) && !is_excused {
