@@ -34,7 +34,7 @@ fn within<T, E>(patience: Duration, mut ask: impl FnMut() -> Result<T, E>) -> Re
         if answer.is_ok() || begun.elapsed() >= patience {
             return answer;
         }
-        // Most waits are over in a millisecond or two, and there are thousands.
+        // A short wait is not made long, and a long one keeps no core busy.
         sleep((begun.elapsed() / 4).clamp(Duration::from_millis(1), Duration::from_millis(50)));
     }
 }

@@ -5,7 +5,7 @@ use ottla_core::config::{BrokerConfig, GroupConfig, InertConfig, TopicConfig};
 use super::{BROKER, BROKER_CONFIGS, Both, GROUP, SET, TOPIC, altering, compare, compare_clusters};
 
 const EDGES: &str = "-9223372036854775808 -2147483649 -131073 -3 -2 -1 0 1 3 4 10 18 23 1048575 1048576 2147483647 2147483648 \
-    9223372036854775807 9223372036854775808 0.5 .5 1.5 -0.5 1e-1 false * 0:1 x";
+    4294967296 9223372036854775807 9223372036854775808 0.5 .5 1.5 -0.5 1e-1 false * 0:1 x";
 
 /// Kafka refuses these where we do, but shows the value as Java prints it, or from a check outside its table.
 const IN_OTHER_WORDS: [&str; 4] = [".ratio", ".throttled.replicas", "log.roll.ms", "log.roll.jitter.ms"];
