@@ -346,7 +346,7 @@ impl Broker {
     pub fn next_deadline(&self, now: Instant) -> Option<Instant> {
         let stages = sooner(self.network.next_deadline(now), self.handlers.next_deadline());
         let coordinators = sooner(self.groups.next_deadline(), self.transactions.next_deadline());
-        let coordinators = sooner(coordinators, self.transactions.next_marking(now));
+        let coordinators = sooner(coordinators, self.transactions.next_marking(now, &self.topics));
         let own = sooner(sooner(stages, self.topics.next_deadline(now)), coordinators);
         self.waits.deadlines(handlers::is_storage_behind(&self.topics)).into_iter().fold(own, sooner)
     }

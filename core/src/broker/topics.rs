@@ -146,7 +146,7 @@ impl Topics {
         }
         let changes = self.catalog.follow(image, end);
         if is_placed {
-            let moved = self.partitions.set_peers(turn, peers_of(&self.catalog, image));
+            let moved = self.partitions.set_peers(turn, peers_of(&self.catalog, image, &self.dir));
             self.touched.extend(moved);
         }
         for change in changes {
@@ -208,6 +208,13 @@ impl Topics {
     pub fn on_outcome(&mut self, turn: &mut Turn<'_>, outcome: &CommitOutcome) {
         let moved = self.partitions.on_outcome(turn, &mut self.dir, outcome);
         self.touched.extend(moved);
+        // That it has none it says with its next registration, which every failure begins.
+        let has_room_again =
+            self.is_placed && self.partitions.is_said_to_be_full() && self.dir.state() == DirState::Online;
+        if let Some(image) = self.catalog.image().filter(|_| has_room_again) {
+            let moved = self.partitions.set_peers(turn, peers_of(&self.catalog, image, &self.dir));
+            self.touched.extend(moved);
+        }
         match outcome {
             CommitOutcome::Committed(marks) => {
                 for mark in marks {
@@ -423,10 +430,11 @@ fn placement_of(placed: &PartitionRegistration) -> Placement {
     }
 }
 
-fn peers_of(catalog: &Catalog, image: &Image) -> Peers {
+fn peers_of(catalog: &Catalog, image: &Image, dir: &LogDir) -> Peers {
     let active = image.brokers().values().filter(|broker| broker.is_active()).map(|broker| (broker.id, broker.epoch));
     let config = &catalog.config;
     let throttle = ThrottleRates { leader: config.leader_throttled_rate, follower: config.follower_throttled_rate };
-    let (lag_max, fetch_bytes_max) = (config.replica_lag_max, config.replica_fetch_bytes_max as i32);
-    Peers { me: catalog.broker, active: active.collect(), lag_max, fetch_bytes_max, throttle }
+    let fetch_bytes_max =
+        if dir.state() == DirState::Online { config.replica_fetch_bytes_max.max(1) as i32 } else { 0 };
+    Peers { me: catalog.broker, active: active.collect(), lag_max: config.replica_lag_max, fetch_bytes_max, throttle }
 }

@@ -16,6 +16,7 @@ use crate::{
     },
     error::ErrorCode,
     ids::*,
+    log::DirState,
     sorted::SortedMap,
     time::Instant,
     trace::event::CloseReason,
@@ -74,6 +75,9 @@ impl Transactions {
 
     /// Which brokers are to be told of which transactions now. Each ends in `on_marked`.
     pub(super) fn take_markings(&mut self, turn: &mut Turn<'_>, topics: &mut Topics) -> Vec<(BrokerId, Errand)> {
+        if !may_mark(topics) {
+            return Vec::new();
+        }
         let mut by_broker: SortedMap<BrokerId, Vec<Marking>> = SortedMap::new();
         let locate = |partition: &NamedPartition| topics.whereabouts(partition);
         for (id, coordinator) in self.coordinators_mut() {
@@ -99,9 +103,17 @@ impl Transactions {
         }
     }
 
-    pub(super) fn next_marking(&self, now: Instant) -> Option<Instant> {
-        self.coordinators().filter_map(|(_, coordinator)| coordinator.next_marking(now)).min()
+    pub(super) fn next_marking(&self, now: Instant, topics: &Topics) -> Option<Instant> {
+        self.coordinators()
+            .filter_map(|(_, coordinator)| coordinator.next_marking(now))
+            .min()
+            .filter(|_| may_mark(topics))
     }
+}
+
+/// A coordinator that cannot note that its markers are written begins anew, and would write them without end.
+fn may_mark(topics: &Topics) -> bool {
+    topics.dir.state() == DirState::Online
 }
 
 fn requests_of(markings: Vec<Marking>) -> Vec<Vec<Marking>> {

@@ -182,6 +182,8 @@ impl<A> Controller<A> {
         let (now, last) = self.heartbeats.next_standing(self.end(), heartbeat);
         let mut draft = self.draft();
         let id = heartbeat.broker;
+        // First: who is unfenced is not to be elected for what it has just lost.
+        draft.set_directories(id, &heartbeat.offline_directories, heartbeat.cordoned_directories.as_deref());
         if now != last {
             match last {
                 Standing::Fenced | Standing::ShutdownNow => draft.fence(id),
@@ -189,7 +191,6 @@ impl<A> Controller<A> {
                 Standing::ControlledShutdown => draft.begin_controlled_shutdown(id),
             }
         }
-        draft.set_directories(id, &heartbeat.offline_directories, heartbeat.cordoned_directories.as_deref());
         let decision = draft.decision(());
         let last_record = moment.next_offset + decision.records.len() as Offset - 1;
         self.heartbeats.touch(heartbeat, last, Moment { next_offset: last_record, ..moment });

@@ -106,8 +106,10 @@ impl Partition {
         if !self.wants_more() {
             return Ok(());
         }
-        if dir.state() != DirState::Online {
-            return Err(ErrorCode::KafkaStorageError);
+        match dir.state() {
+            DirState::Online => {}
+            DirState::ReadOnly(_) => return self.on_fetched_without_room(turn, dir, &fetched),
+            DirState::Offline(_) => return Err(ErrorCode::KafkaStorageError),
         }
         match fetched.error {
             Some(ErrorCode::OffsetOutOfRange) if fetched.log_start > self.log.log_end_offset() => {
@@ -131,13 +133,36 @@ impl Partition {
             *is_behind = end < fetched.high_watermark;
         }
         self.raise_high_watermark(turn, fetched.high_watermark.min(end));
-        let start_before = self.log.log_start_offset();
-        self.log.raise_start(turn, dir, fetched.log_start.min(self.high_watermark()));
+        self.follow_start(turn, dir, fetched.log_start);
+        Ok(())
+    }
+
+    /// What the leader has let go of goes here too: that may be the room which is lacking.
+    fn on_fetched_without_room(
+        &mut self,
+        turn: &mut Turn<'_>,
+        dir: &mut LogDir,
+        fetched: &Fetched,
+    ) -> Result<(), ErrorCode> {
+        let end = self.log.log_end_offset();
+        let do_logs_agree = fetched.error.is_none() && fetched.diverging.is_none();
+        if do_logs_agree {
+            self.raise_high_watermark(turn, fetched.high_watermark.min(end));
+        }
+        if do_logs_agree || fetched.error == Some(ErrorCode::OffsetOutOfRange) {
+            self.follow_start(turn, dir, fetched.log_start);
+        }
+        let has_all = do_logs_agree && fetched.records.is_empty() && fetched.high_watermark <= end;
+        if has_all { Ok(()) } else { Err(ErrorCode::KafkaStorageError) }
+    }
+
+    fn follow_start(&mut self, turn: &mut Turn<'_>, dir: &mut LogDir, leaders: Offset) {
+        let (start_before, end) = (self.log.log_start_offset(), self.log.log_end_offset());
+        self.log.raise_start(turn, dir, leaders.min(self.high_watermark()));
         if start_before < end && self.log.log_start_offset() == end {
             // Where a new retention came before the high watermark, the last segment would take its room until the next check.
             self.apply_retention(turn, dir);
         }
-        Ok(())
     }
 
     fn append_fetched(&mut self, turn: &mut Turn<'_>, dir: &mut LogDir, records: Bytes) -> Result<(), ErrorCode> {

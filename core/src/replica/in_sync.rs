@@ -39,6 +39,11 @@ impl Partition {
         }
     }
 
+    /// Whether it is led here, and would take records without that replica, which has no room.
+    pub(super) fn is_held_up_by(&self, replica: BrokerId) -> bool {
+        matches!(&self.role, Role::Leader(leader) if leader.is_in_the_way(replica, self.config.min_in_sync_replicas))
+    }
+
     /// Makes up for the Fetches that passed the partition over, before a lag is judged or the in-sync set changes.
     pub(super) fn count_fetches(&mut self, turn: &Turn<'_>, fetched_at: &SortedMap<BrokerId, Instant>) {
         if let Role::Leader(leader) = &mut self.role {
@@ -54,7 +59,8 @@ impl Partition {
         let Role::Leader(leader) = &mut self.role else { return false };
         let was_level = leader.is_level(at.replica, log_end);
         let is_new = leader.on_position(now, at, log_end);
-        leader.may_grow(at.replica, self.high_watermark);
+        leader.may_grow(at.replica, self.high_watermark, self.config.min_in_sync_replicas);
+        leader.may_go_without_the_full(self.config.min_in_sync_replicas);
         if !is_new {
             return false;
         }

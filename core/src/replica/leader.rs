@@ -12,6 +12,9 @@
 //! Differs from Kafka: a leader that stays into another epoch forgets where its followers are, since somebody else may have led in
 //! between. And the high watermark moves as soon as a replica that was joining is refused, fenced or found to lag; Kafka's with the
 //! next records.
+//!
+//! Differs from Kafka, where a broker whose only disk is full halts: here it serves what it has. It neither leads nor is in sync where
+//! `min.insync.replicas` others have room, and says that it has none by fetching 0 bytes.
 
 use std::{cmp::Ordering, sync::Arc};
 
@@ -31,6 +34,7 @@ struct Follower {
 struct Seen {
     log_end: Offset,
     log_start: Offset,
+    has_room: bool,
     /// Of its broker.
     epoch: BrokerEpoch,
     at: Instant,
@@ -46,6 +50,8 @@ pub struct FollowerPosition {
     pub epoch: BrokerEpoch,
     pub log_end: Offset,
     pub log_start: Offset,
+    /// It can take more records.
+    pub has_room: bool,
 }
 
 #[derive(Clone, Debug)]
@@ -131,11 +137,21 @@ impl Leader {
             || self.proposed.as_ref().is_some_and(|proposed| proposed.in_sync.contains(&id))
     }
 
+    /// Whether a replica, this one too, can take no records while enough of those in sync can (decision 40).
+    pub fn is_in_the_way(&self, id: BrokerId, in_sync_min: u32) -> bool {
+        let has_room = |id: &BrokerId| match *id == self.peers.me {
+            true => Some(self.peers.has_room()),
+            false => Some(self.followers.get(id)?.seen?.has_room),
+        };
+        let with_room = || self.placement.in_sync.iter().filter(|id| has_room(id) == Some(true)).count();
+        has_room(&id) == Some(false) && with_room() >= in_sync_min as usize
+    }
+
     pub fn has_proposal(&self) -> bool {
         self.proposed.is_some()
     }
 
-    /// A follower says where it is. True if its log's end or start moved.
+    /// A follower says where it is. True if its log's end or start moved, or its room came or went.
     pub fn on_position(&mut self, now: Instant, at: FollowerPosition, leader_end: Offset) -> bool {
         let Some(follower) = self.followers.get_mut(&at.replica) else { return false };
         let before = follower.seen;
@@ -149,9 +165,9 @@ impl Leader {
         } else if let Some(seen) = before.filter(|seen| at.log_end >= seen.leader_end) {
             follower.caught_up_at = follower.caught_up_at.max(Some(seen.at));
         }
-        let FollowerPosition { epoch, log_end, log_start, .. } = at;
-        follower.seen = Some(Seen { log_end, log_start, epoch, at: now, leader_end });
-        before.is_none_or(|seen| (seen.log_end, seen.log_start) != (log_end, log_start))
+        let FollowerPosition { epoch, log_end, log_start, has_room, .. } = at;
+        follower.seen = Some(Seen { log_end, log_start, has_room, epoch, at: now, leader_end });
+        before.is_none_or(|seen| (seen.log_end, seen.log_start, seen.has_room) != (log_end, log_start, has_room))
     }
 
     /// Who is level at `log_end` is taken to have been so until now: its Fetches tell of no partition that nothing happens to.
@@ -190,6 +206,7 @@ impl Leader {
             let is_joining = || {
                 self.is_caught_up(follower, now, log_end)
                     && follower.seen.is_some_and(|seen| self.peers.is_eligible(*id, seen.epoch))
+                    && !self.is_in_the_way(*id, in_sync_min)
             };
             if self.is_maximal(*id) || is_joining() {
                 watermark = watermark.min(follower.seen?.log_end);
@@ -198,9 +215,13 @@ impl Leader {
         Some(watermark)
     }
 
-    /// Where every live replica's log begins at least, `own_start` being this one's.
+    /// Where every live replica's log begins at least, `own_start` being this one's. One that is out of sync and has no room gets no
+    /// further than one that is down.
     pub fn low_watermark(&self, own_start: Offset) -> Offset {
-        let live = self.followers.iter().filter(|(id, _)| self.peers.active.contains_key(id));
+        let live = self.followers.iter().filter(|(id, follower)| {
+            self.peers.active.contains_key(id)
+                && (follower.seen.is_none_or(|seen| seen.has_room) || self.is_maximal(**id))
+        });
         live.map(|(_, follower)| follower.seen.map_or(0, |seen| seen.log_start)).fold(own_start, Offset::min)
     }
 
@@ -221,10 +242,11 @@ impl Leader {
     }
 
     /// R9, B06: proposes a replica that has everything below the watermark and before this epoch. True if it does.
-    pub fn may_grow(&mut self, id: BrokerId, high_watermark: Offset) -> bool {
+    pub fn may_grow(&mut self, id: BrokerId, high_watermark: Offset, in_sync_min: u32) -> bool {
         let seen = self.followers.get(&id).and_then(|follower| follower.seen);
         let joins = self.proposed.is_none()
             && !self.placement.in_sync.contains(&id)
+            && !self.is_in_the_way(id, in_sync_min)
             && seen.is_some_and(|seen| {
                 seen.log_end >= high_watermark.max(self.epoch_start) && self.peers.is_eligible(id, seen.epoch)
             });
@@ -240,17 +262,21 @@ impl Leader {
     /// The watermark is not moved here: until the controller agrees the old set decides, because a refused change would
     /// otherwise have shown readers records that can vanish.
     pub fn may_shrink(&mut self, now: Instant, log_end: Offset) -> bool {
-        if self.proposed.is_some() {
-            return false;
-        }
-        let stays = |id: &BrokerId| {
-            *id == self.peers.me
-                || self.followers.get(id).is_some_and(|follower| self.is_caught_up(follower, now, log_end))
-        };
-        let in_sync: Vec<BrokerId> = self.placement.in_sync.iter().copied().filter(stays).collect();
-        let shrinks = in_sync.len() < self.placement.in_sync.len();
+        self.may_go_without(&|leader, id| {
+            !leader.followers.get(&id).is_some_and(|follower| leader.is_caught_up(follower, now, log_end))
+        })
+    }
+
+    /// The same for replicas that are in the way: the next record would wait for them for as long as they may lag.
+    pub fn may_go_without_the_full(&mut self, in_sync_min: u32) -> bool {
+        self.may_go_without(&|leader, id| leader.is_in_the_way(id, in_sync_min))
+    }
+
+    fn may_go_without(&mut self, is_meant: &dyn Fn(&Self, BrokerId) -> bool) -> bool {
+        let stays = |id: &BrokerId| *id == self.peers.me || !is_meant(self, *id);
+        let shrinks = self.proposed.is_none() && !self.placement.in_sync.iter().all(stays);
         if shrinks {
-            self.propose(in_sync, false);
+            self.propose(self.placement.in_sync.iter().copied().filter(stays).collect(), false);
         }
         shrinks
     }

@@ -24,12 +24,17 @@ pub struct Peers {
     pub active: SortedMap<BrokerId, BrokerEpoch>,
     /// `replica.lag.time.max.ms`.
     pub lag_max: Duration,
-    /// `replica.fetch.max.bytes`.
+    /// `replica.fetch.max.bytes`; 0 while the log dir takes no records, and only then.
     pub fetch_bytes_max: i32,
     pub throttle: ThrottleRates,
 }
 
 impl Peers {
+    /// Of this broker.
+    pub(super) fn has_room(&self) -> bool {
+        self.fetch_bytes_max > 0
+    }
+
     /// B08, B09: whether the run of a broker that was heard of is the one that is there, and may be in sync.
     pub(super) fn is_eligible(&self, broker: BrokerId, epoch: BrokerEpoch) -> bool {
         self.active.get(&broker) == Some(&epoch)

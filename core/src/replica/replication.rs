@@ -68,15 +68,30 @@ impl Partitions {
         if self.replication.peers.as_deref() == Some(&peers) {
             return Vec::new();
         }
+        let fetches_otherwise = self.replication.peers().is_some_and(|before| before.has_room() != peers.has_room());
         let peers = Arc::new(peers);
         let mut moved = Vec::new();
         for (id, partition) in self.partitions.iter_mut() {
             if partition.set_peers(turn, &peers) {
                 moved.push(*id);
             }
+            if fetches_otherwise {
+                self.replication.touch(*id, partition);
+            }
         }
         self.replication.peers = Some(peers);
         moved
+    }
+
+    /// Whether leaders are told that this broker takes no records.
+    pub fn is_said_to_be_full(&self) -> bool {
+        self.replication.peers().is_some_and(|peers| !peers.has_room())
+    }
+
+    /// Whether something is led here that would take records if it were led elsewhere.
+    pub fn is_better_led_elsewhere(&self) -> bool {
+        let full = self.replication.peers().filter(|peers| !peers.has_room());
+        full.is_some_and(|peers| self.iter().any(|partition| partition.is_held_up_by(peers.me)))
     }
 
     /// What the controller says of a partition that has a replica here.

@@ -33,6 +33,8 @@ const LOOKED_UP =
 
 /** Chinese has it as a name, with a capital. */
 const SMALL_BROKER = /(?<![\w.`-])broker(?![\w.`-])/;
+/** Others' words for what has one here. */
+const SYNONYM = /偏移量|协调器|跟随者|再平衡|序列号|限流|优先领导者/;
 
 type Catalogue = Record<string, Message>;
 const CATALOGUES: [string, Catalogue, Catalogue][] = [
@@ -101,8 +103,8 @@ describe.each(CATALOGUES)('the words of %s', (_, english, chinese) => {
     const said = Object.values(chinese)
       .flatMap(forms)
       .map(words => words.replace(/\{\w+\}|（[a-z ]+）/g, ''));
-    const other = /(?<![\w.-])(leader|follower|controller|epoch)(?![\w.-])|偏移量|协调器|跟随者/i;
-    expect(said.filter(words => other.test(words) || SMALL_BROKER.test(words))).toEqual([]);
+    const other = /(?<![\w.-])(leader|follower|controller|epoch)(?![\w.-])/i;
+    expect(said.filter(words => other.test(words) || SYNONYM.test(words) || SMALL_BROKER.test(words))).toEqual([]);
   });
 
   test('are never empty, and never left in English', () => {
@@ -243,7 +245,9 @@ describe('what the core says', () => {
     const named = (sentence: string) => sentence.match(/`[^`]+`|[A-Z]+(_[A-Z]+)+|-?\d+/g)?.sort();
     for (const [english, chinese] of Object.entries(sourcesZhHans))
       expect(named(chinese), english).toEqual(named(english));
-    expect(Object.values(sourcesZhHans).filter(chinese => SMALL_BROKER.test(chinese))).toEqual([]);
+    expect(Object.values(sourcesZhHans).filter(chinese => SYNONYM.test(chinese) || SMALL_BROKER.test(chinese))).toEqual(
+      [],
+    );
   });
 
   test('every reason has words', () => {

@@ -12,6 +12,7 @@
 //! Differs from Kafka
 //! - To a controller that took over, a broker has caught up once it has the log as it was then; in Kafka, its own registration.
 //! - Who is to stop waits until all others have heard of that. The heartbeat that unfences one counts; in Kafka only its next.
+//! - Who tells of a failed log dir as it is unfenced is not elected for what lies there. Kafka elects it.
 
 use kafka_wire::{BrokerHeartbeatRequest, BrokerHeartbeatResponse};
 use kafka_wire_core::Uuid;

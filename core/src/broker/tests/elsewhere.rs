@@ -203,7 +203,7 @@ fn a_fetch_that_comes_late_does_not_hide_what_a_follower_has() {
     broker.append(PARTITION.topic, 0, &[1, 2, 3]);
     let replica = BrokerId(2);
     let mut is_to_be_heard = |log_end| {
-        let at = FollowerPosition { replica, epoch: 2, log_end, log_start: 0 };
+        let at = FollowerPosition { replica, epoch: 2, log_end, log_start: 0, has_room: true };
         broker.turn(|topics, turn| topics.partitions.on_position(turn, PARTITION, at))
     };
     is_to_be_heard(3);
@@ -217,7 +217,8 @@ fn a_consumer_is_sent_to_the_replica_in_its_rack() {
     broker.append(PARTITION.topic, 0, &[1, 2, 3]);
     broker.turn(|topics, turn| {
         for replica in [2, 3].map(BrokerId) {
-            let at = FollowerPosition { replica, epoch: i64::from(replica.0), log_end: 3, log_start: 0 };
+            let at =
+                FollowerPosition { replica, epoch: i64::from(replica.0), log_end: 3, log_start: 0, has_room: true };
             topics.partitions.on_position(turn, PARTITION, at);
         }
     });
@@ -338,7 +339,7 @@ fn a_new_leader_does_not_say_that_there_is_no_record_before_it_knows() {
         [4, 5].map(|version| latest(&mut broker, version)),
         [ErrorCode::LeaderNotAvailable, ErrorCode::OffsetNotAvailable].map(ErrorCode::code)
     );
-    let level = FollowerPosition { replica: BrokerId(2), epoch: 2, log_end: 4, log_start: 0 };
+    let level = FollowerPosition { replica: BrokerId(2), epoch: 2, log_end: 4, log_start: 0, has_room: true };
     broker.turn(|topics, turn| topics.partitions.on_position(turn, PARTITION, level));
     assert!(matches!(search(&broker, 3), Ok(TimestampSearch::NotFound)));
 }

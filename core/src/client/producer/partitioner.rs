@@ -1,7 +1,7 @@
 //! Which partition a record goes to that names none.
 //!
-//! By its key, if it has one: the same key always goes to the same partition, and to the same one as from any other of
-//! Kafka's clients. Records without a key stay with one partition until they have filled a batch there, and go on to
+//! By its key, if it has one: the same key always goes to the same partition, and to the same one as from the Java
+//! client. Records without a key stay with one partition until they have filled a batch there, and go on to
 //! another, chosen by chance; one whose batches pile up is chosen less often (KIP-794, `BuiltInPartitioner`).
 //!
 //! Differs from the Java client: a partition that nothing was sent to counts as one without batches, where the Java client

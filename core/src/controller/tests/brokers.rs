@@ -191,6 +191,20 @@ fn an_offline_directory_takes_its_replicas_out_of_sync() {
     assert_eq!(cluster.image().broker(BrokerId(1)).unwrap().directories, [two[0]]);
 }
 
+#[test]
+fn who_is_unfenced_is_not_elected_for_what_has_just_gone_offline() {
+    let mut cluster = Cluster::new();
+    cluster.join(1);
+    let topic = cluster.assigned("t", &[&[1]]);
+    cluster.fence(1);
+    let two = vec![DirectoryId(uuid(1)), DirectoryId(uuid(12))];
+    cluster.register(&BrokerRegistrationRequest { directories: two.clone(), ..broker(1) }).unwrap();
+    let before = cluster.partition(topic, 0).clone();
+    cluster.heartbeat(&Heartbeat { offline_directories: vec![two[0]], ..cluster.alive(1) });
+    assert!(cluster.image().is_active(BrokerId(1)));
+    assert_eq!(cluster.partition(topic, 0).clone(), before);
+}
+
 /// P3: what a heartbeat names goes into the metadata log.
 #[test]
 fn only_a_brokers_own_directories_are_cordoned() {

@@ -33,7 +33,8 @@ impl Cluster {
                 broker: self.log.me().id,
                 epoch: broker_epoch,
                 metadata_offset: self.followed_end() - 1,
-                wants_fence: want_fence,
+                // A leader has no other way to hand over. It asks to be unfenced once it has heard who leads instead.
+                wants_fence: want_fence || (!want_shut_down && broker.topics().partitions.is_better_led_elsewhere()),
                 wants_shutdown: want_shut_down,
                 offline_directories: Vec::new(),
                 cordoned_directories: None,

@@ -26,7 +26,7 @@ fn leader(in_sync: &[i32]) -> Leader {
 }
 
 fn at(id: i32, log_end: Offset) -> FollowerPosition {
-    FollowerPosition { replica: BrokerId(id), epoch: 100 + i64::from(id), log_end, log_start: 0 }
+    FollowerPosition { replica: BrokerId(id), epoch: 100 + i64::from(id), log_end, log_start: 0, has_room: true }
 }
 
 fn proposed(leader: &mut Leader) -> Option<Vec<i32>> {
@@ -68,13 +68,13 @@ fn too_few_in_sync_hold_the_watermark() {
 fn who_joins_has_what_this_epoch_began_with() {
     let mut leader = leader(&[1, 2]);
     leader.on_position(Instant(1), at(3, START - 1), 20);
-    assert!(!leader.may_grow(BrokerId(3), 5), "B06: it has the watermark, and not what may have been committed");
+    assert!(!leader.may_grow(BrokerId(3), 5, 1), "B06: it has the watermark, and not what may have been committed");
     leader.on_position(Instant(1), at(3, START), 20);
-    assert!(!leader.may_grow(BrokerId(3), 12), "R9: it is behind the watermark");
+    assert!(!leader.may_grow(BrokerId(3), 12, 1), "R9: it is behind the watermark");
     leader.on_position(Instant(1), FollowerPosition { epoch: 99, ..at(3, 20) }, 20);
     leader.on_position(Instant(1), at(3, 12), 20);
-    assert!(leader.may_grow(BrokerId(3), 12));
-    assert!(!leader.may_grow(BrokerId(3), 12), "one change at a time");
+    assert!(leader.may_grow(BrokerId(3), 12, 1));
+    assert!(!leader.may_grow(BrokerId(3), 12, 1), "one change at a time");
     assert_eq!(proposed(&mut leader), Some(vec![1, 2, 3]));
     assert_eq!(proposed(&mut leader), None, "asked once");
     // B07: it counts from here on, though nobody agreed yet.
@@ -86,10 +86,10 @@ fn who_joins_has_what_this_epoch_began_with() {
 fn a_run_of_a_broker_that_is_not_there_does_not_join() {
     let mut leader = leader(&[1, 2]);
     leader.on_position(Instant(1), FollowerPosition { epoch: 99, ..at(3, 20) }, 20);
-    assert!(!leader.may_grow(BrokerId(3), 12), "B09: it was another run that had everything");
+    assert!(!leader.may_grow(BrokerId(3), 12, 1), "B09: it was another run that had everything");
     leader.on_position(Instant(1), at(3, 20), 20);
     leader.on_position(Instant(2), FollowerPosition { epoch: 99, log_end: 3, ..at(3, 3) }, 20);
-    assert!(leader.may_grow(BrokerId(3), 12), "what comes late of an earlier run says nothing of this one");
+    assert!(leader.may_grow(BrokerId(3), 12, 1), "what comes late of an earlier run says nothing of this one");
 }
 
 #[test]
@@ -135,11 +135,11 @@ fn a_refusal_is_believed_only_if_no_earlier_copy_is_under_way() {
     let refused = || Err(ErrorCode::IneligibleReplica);
     let mut one = leader(&[1, 2]);
     one.on_position(Instant(1), at(3, 20), 20);
-    assert!(one.may_grow(BrokerId(3), 12) && proposed(&mut one).is_some());
+    assert!(one.may_grow(BrokerId(3), 12, 1) && proposed(&mut one).is_some());
     assert!(!one.on_answer(Instant(1), refused()) && !one.is_maximal(BrokerId(3)));
     let mut other = leader(&[1, 2]);
     other.on_position(Instant(1), at(3, 20), 20);
-    assert!(other.may_grow(BrokerId(3), 12) && proposed(&mut other).is_some());
+    assert!(other.may_grow(BrokerId(3), 12, 1) && proposed(&mut other).is_some());
     assert!(other.on_unanswered() && proposed(&mut other).is_some());
     assert!(other.on_answer(Instant(1), refused()), "B22: the partition is to get its next epoch");
     assert_eq!(proposed(&mut other), Some(vec![1, 2]));
@@ -150,7 +150,7 @@ fn a_refusal_is_believed_only_if_no_earlier_copy_is_under_way() {
 fn what_the_controller_knows_better_comes_with_the_metadata() {
     let mut leader = leader(&[1, 2]);
     leader.on_position(Instant(1), at(3, 20), 20);
-    assert!(leader.may_grow(BrokerId(3), 12) && proposed(&mut leader).is_some());
+    assert!(leader.may_grow(BrokerId(3), 12, 1) && proposed(&mut leader).is_some());
     assert!(!leader.on_answer(Instant(1), Err(ErrorCode::InvalidUpdateVersion)));
     assert!(leader.is_maximal(BrokerId(3)) && proposed(&mut leader).is_none(), "it may have been done all the same");
     let news = Placement { partition_epoch: 8, in_sync: ids(&[1]), ..leader.placement().clone() };
@@ -159,4 +159,41 @@ fn what_the_controller_knows_better_comes_with_the_metadata() {
     let old = Placement { partition_epoch: 7, in_sync: ids(&[1, 2]), ..news };
     leader.follow(Instant(1), &old);
     assert!(!leader.is_maximal(BrokerId(2)));
+}
+
+fn full(id: i32, log_end: Offset) -> FollowerPosition {
+    FollowerPosition { has_room: false, ..at(id, log_end) }
+}
+
+#[test]
+fn who_has_no_room_joins_only_where_too_few_have() {
+    let mut leader = leader(&[1, 2]);
+    leader.on_position(Instant(1), full(3, 20), 20);
+    leader.on_position(Instant(1), FollowerPosition { log_start: 5, ..at(2, 21) }, 21);
+    assert_eq!((leader.watermark(Instant(1), 21, 21, 2), leader.low_watermark(5)), (Some(21), 5));
+    assert!(!leader.may_grow(BrokerId(3), 20, 2));
+    assert!(leader.may_grow(BrokerId(3), 20, 3), "below the minimum a new leader's readers would see too little");
+    assert_eq!(leader.low_watermark(5), 0);
+}
+
+#[test]
+fn who_has_no_room_leaves_once_enough_are_known_to_have() {
+    let mut leader = leader(&[1, 2, 3]);
+    leader.on_position(Instant(1), full(3, 20), 20);
+    assert!(!leader.may_go_without_the_full(2));
+    leader.on_position(Instant(1), at(2, 20), 20);
+    assert!(leader.may_go_without_the_full(2));
+    assert_eq!(proposed(&mut leader), Some(vec![1, 2]));
+}
+
+#[test]
+fn where_nobody_has_room_nobody_is_in_the_way() {
+    let mut leader = leader(&[1, 2, 3]);
+    leader.set_peers(&Arc::new(Peers { fetch_bytes_max: 0, ..Peers::clone(&leader.peers) }));
+    let in_the_way = |leader: &Leader| [1, 2, 3].map(|id| leader.is_in_the_way(BrokerId(id), 1));
+    leader.on_position(Instant(1), full(2, 20), 20);
+    leader.on_position(Instant(1), full(3, 20), 20);
+    assert_eq!(in_the_way(&leader), [false; 3]);
+    leader.on_position(Instant(2), at(2, 20), 20);
+    assert_eq!(in_the_way(&leader), [true, false, true]);
 }

@@ -3,6 +3,7 @@
 //! Kafka comes to that in four ways: all who had everything may have lost it (`losses.rs`); who led last has lost its disk, and the others
 //! who were eligible have ended uncleanly; somebody has changed `min.insync.replicas` while nobody was in sync (`eligible.rs`); or eligible
 //! replicas were turned off and the last one in sync has lost its disk. A world's operator acts on these, and on no other.
+//! Where a disk was lost that is true of Kafka's controller alone: its brokers would tell it of the new one (`controller/directories.rs`).
 
 use super::{Invariants, in_sync, quorum};
 use crate::{ids::PartitionIndex, time::Instant, world::server::Server};

@@ -7,6 +7,7 @@
 //! So one difference begets no other. Those that are meant are in `meant.rs`, and each of them must be met.
 
 mod brokers;
+mod disks;
 mod history;
 mod meant;
 mod operator;
@@ -22,27 +23,31 @@ use ottla_tests::effort::Effort;
 
 use self::{
     brokers::BROKERS,
+    disks::disk,
     history::{History, Step},
     meant::Meant,
 };
 use crate::tools::{java, run};
 
 /// Beyond the first hundred: some with a difference that is rare, and one that failed.
-const RARE: [u64; 5] = [146, 485, 539, 616, 622];
+const RARE: [u64; 7] = [146, 485, 539, 616, 622, 10_440, 10_999];
+/// From this seed on, brokers' disks change.
+const WITH_DISKS: u64 = 10_000;
 const DRAWS: usize = 200;
 
 fn drawn(seed: u64) -> History {
     let mut history = History::new(seed);
     for broker in BROKERS {
-        history.register(broker);
+        history.any_registration(broker);
         history.heartbeat(&history.alive(broker));
     }
+    history.do_disks_change = seed >= WITH_DISKS;
     for _ in 0..DRAWS {
         let (broker, topic, partition) =
             (history.rng.one_of(&BROKERS), history.rng.one_of(&["a", "b"]), history.rng.one_of(&[0, 0, 1]));
         match history.rng.below(100) {
             0..30 => history.any_heartbeat(broker),
-            30..44 => history.register(broker),
+            30..44 => history.any_registration(broker),
             44..50 => history.silence(broker),
             50..52 => history.unregister(broker),
             52 => history.fail_over(),
@@ -82,8 +87,10 @@ fn differences(step: &Step, said: &str) -> Result<Vec<Meant>, String> {
     }
     let after = applied(&step.before, records);
     let [ours, theirs] = [&step.after, &after].map(|image| {
-        let brokers =
-            image.brokers().values().map(|one| (one.id, one.epoch, one.is_fenced, one.in_controlled_shutdown));
+        let brokers = image.brokers().values().map(|one| {
+            let disks = (&one.directories, one.cordoned_directories.as_deref().unwrap_or_default());
+            (one.id, one.epoch, one.is_fenced, one.in_controlled_shutdown, disks)
+        });
         let partitions = image.topics().partitions().count();
         (brokers.collect::<Vec<_>>(), partitions, image.configs(), image.feature_level(ELIGIBLE_LEADER_REPLICAS))
     });
@@ -107,14 +114,19 @@ fn differences(step: &Step, said: &str) -> Result<Vec<Meant>, String> {
     Ok(met)
 }
 
+/// What Kafka says to each request of a script.
+fn ask(script: &str) -> String {
+    String::from_utf8(run(&mut java("controller/Decide.java"), script.as_bytes()).expect_success()).unwrap()
+}
+
 #[test]
 fn our_controller_decides_as_that_of_apache_kafka() {
     let count = if Effort::asked() == Effort::Full { 3_000 } else { 100 };
-    let seeds = || (0..count).chain(RARE);
+    let seeds = || (0..count).chain(WITH_DISKS..WITH_DISKS + count).chain(RARE);
     // Each is drawn twice: thousands are too large to keep.
     let script: String = seeds().map(|seed| drawn(seed).script).collect();
-    let said = run(&mut java("controller/Decide.java"), script.as_bytes()).expect_success();
-    let mut said = std::str::from_utf8(&said).unwrap().lines();
+    let said = ask(&script);
+    let mut said = said.lines();
     let (mut steps, mut met) = (0, BTreeMap::new());
     for seed in seeds() {
         for (at, step) in drawn(seed).steps.iter().enumerate() {
@@ -127,4 +139,29 @@ fn our_controller_decides_as_that_of_apache_kafka() {
     }
     println!("{steps} decisions; how often each difference was met, and in which seed first: {met:?}");
     assert_eq!(met.into_keys().collect::<Vec<_>>(), Meant::ALL);
+}
+
+/// L2 excuses this (`world/invariant/stranded.rs`).
+#[test]
+fn nobody_leads_where_the_last_leader_lost_its_disk_and_the_other_was_killed() {
+    let (mut history, [leader, other, ..]) = (History::new(0), BROKERS);
+    let begin = |history: &mut History, broker, run, number| {
+        history.register(broker, run, -1, &[disk(broker, number)]);
+        history.heartbeat(&history.alive(broker));
+    };
+    begin(&mut history, leader, 1, 0);
+    begin(&mut history, other, 1, 0);
+    history.create_on("a", vec![leader, other]);
+    history.set("a", "min.insync.replicas", Some("2"));
+    history.silence(other);
+    history.silence(leader);
+    let partition = |history: &History| history.image().topics().partitions().next().unwrap().1.clone();
+    assert_eq!(partition(&history).eligible, [leader, other]);
+    begin(&mut history, other, 2, 0);
+    begin(&mut history, leader, 2, 1);
+    assert!(history.image().is_active(leader) && history.image().is_active(other));
+    assert_eq!((partition(&history).leader, partition(&history).last_known_eligible), (None, vec![leader]));
+    let said = ask(&history.script);
+    let found = Vec::from_iter(history.steps.iter().zip(said.lines()).map(|(step, said)| differences(step, said)));
+    assert_eq!(found, vec![Ok(vec![]); history.steps.len()]);
 }

@@ -271,8 +271,9 @@ impl Topics {
         for ((key, position), told) in fetching.partitions.iter().zip(&found.partitions) {
             let is_there = told.error.is_none() && told.diverging_epoch.is_none();
             let Some(id) = self.located(key).ok().filter(|_| is_there) else { continue };
-            let (log_end, log_start) = (position.offset, position.log_start);
-            if self.partitions.on_position(turn, id, FollowerPosition { replica, epoch, log_end, log_start }) {
+            let (log_end, log_start, has_room) = (position.offset, position.log_start, position.bytes_max > 0);
+            if self.partitions.on_position(turn, id, FollowerPosition { replica, epoch, log_end, log_start, has_room })
+            {
                 self.touch(id);
             }
         }

@@ -97,7 +97,8 @@ fn a_follower_that_fell_silent_while_nothing_was_written_gets_no_new_time_by_an_
 fn a_replica_that_was_about_to_join_holds_the_watermark_back_no_longer_than_it_may_lag() {
     let mut broker = broker(1, &[]);
     let fetch_at = |broker: &mut TestBroker, id: i32, log_end| {
-        let at = FollowerPosition { replica: BrokerId(id), epoch: i64::from(id), log_end, log_start: 0 };
+        let at =
+            FollowerPosition { replica: BrokerId(id), epoch: i64::from(id), log_end, log_start: 0, has_room: true };
         broker.turn(|topics, turn| topics.partitions.on_position(turn, PARTITION, at));
     };
     broker.append(PARTITION.topic, 0, &[1]);

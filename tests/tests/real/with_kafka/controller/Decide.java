@@ -155,7 +155,7 @@ public class Decide {
 
     private Object register(int broker) throws Throwable {
         var request = new BrokerRegistrationRequestData().setClusterId("cluster").setBrokerId(broker).setRack(null)
-            .setIncarnationId(uuid(number())).setPreviousBrokerEpoch(number()).setLogDirs(List.of(uuid(broker)));
+            .setIncarnationId(uuid(number())).setPreviousBrokerEpoch(number()).setLogDirs(disks());
         SUPPORTED.forEach((name, range) -> request.features().add(new BrokerRegistrationRequestData.Feature()
             .setName(name).setMinSupportedVersion(range.min()).setMaxSupportedVersion(range.max())));
         var finalized = call(features, "finalizedFeatures", Long.MAX_VALUE);
@@ -165,7 +165,8 @@ public class Decide {
 
     private Object heartbeat(int broker) throws Throwable {
         var request = new BrokerHeartbeatRequestData().setBrokerId(broker).setBrokerEpoch(number())
-            .setCurrentMetadataOffset(number()).setWantFence(flag()).setWantShutDown(flag());
+            .setCurrentMetadataOffset(number()).setWantFence(flag()).setWantShutDown(flag())
+            .setOfflineLogDirs(disks()).setCordonedLogDirs(words.hasNext() ? disks() : null);
         call(cluster, "trackBrokerHeartbeat", broker, request.brokerEpoch());
         long registeredAt = cluster.registerBrokerRecordOffset(broker).orElse(-1);
         BrokerHeartbeatReply reply = ask(replication, "processBrokerHeartbeat", request, registeredAt);
@@ -257,6 +258,13 @@ public class Decide {
         var numbers = new ArrayList<Integer>();
         while (words.hasNext()) numbers.add(number());
         return numbers;
+    }
+
+    /** Their count comes first. */
+    private List<Uuid> disks() {
+        var disks = new ArrayList<Uuid>();
+        for (int left = number(); left > 0; left--) disks.add(uuid(number()));
+        return disks;
     }
 
     private static Uuid uuid(int number) {

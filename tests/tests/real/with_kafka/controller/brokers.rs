@@ -9,19 +9,23 @@ use ottla_core::{
     replica::{IsrProposal, ProposedReplica},
 };
 
-use super::history::{History, code};
+use super::{
+    disks::words,
+    history::{History, code, uuid},
+};
 
 pub const BROKERS: [BrokerId; 4] = [BrokerId(1), BrokerId(2), BrokerId(3), BrokerId(4)];
 
-/// As `Decide.java` makes them.
-fn uuid(number: i32) -> [u8; 16] {
-    (1 << 64 | number as u128).to_be_bytes()
-}
-
 impl History {
     /// Another run of it, or the same once more.
-    pub fn register(&mut self, broker: BrokerId) {
+    pub fn any_registration(&mut self, broker: BrokerId) {
         let (run, previous) = (self.rng.one_of(&[1, 2, 3, 4]), self.rng.one_of(&[-1, self.epoch_of(broker)]));
+        let disks = self.next_disks(broker, run);
+        self.register(broker, run, previous, &disks);
+    }
+
+    /// `previous`: the epoch of the run before, if that has ended cleanly.
+    pub fn register(&mut self, broker: BrokerId, run: i32, previous: BrokerEpoch, disks: &[DirectoryId]) {
         let request = BrokerRegistrationRequest {
             cluster_id: "cluster".into(),
             broker,
@@ -29,13 +33,13 @@ impl History {
             listeners: Vec::new(),
             features: supported_features(),
             rack: None,
-            directories: vec![DirectoryId(uuid(broker.0))],
+            directories: disks.to_vec(),
             cordoned_directories: None,
             previous_epoch: previous,
         };
         let decision = self.controller.register_broker(self.moment, &request);
         let decision = decision.map(|reply| reply.as_ref().map_or(code(&reply), |epoch| format!("epoch {epoch}")));
-        self.note(format!("register {broker} {run} {previous}"), decision);
+        self.note(format!("register {broker} {run} {previous} {}", words(disks)), decision);
     }
 
     /// Of a broker that has followed everything and is content.
@@ -59,6 +63,9 @@ impl History {
         heartbeat.wants_fence = self.rng.one_in(8);
         heartbeat.wants_shutdown |= self.rng.one_in(10);
         self.heartbeat(&heartbeat);
+        if self.do_disks_change && self.rng.one_in(3) {
+            self.tell_of_disks(broker);
+        }
     }
 
     /// One that unfences is said twice.
@@ -80,7 +87,11 @@ impl History {
             refused => code(&refused),
         });
         let Heartbeat { broker, epoch, metadata_offset, wants_fence, wants_shutdown, .. } = heartbeat;
-        self.note(format!("heartbeat {broker} {epoch} {metadata_offset} {wants_fence} {wants_shutdown}"), decision);
+        let offline = words(&heartbeat.offline_directories);
+        let cordoned = heartbeat.cordoned_directories.as_deref().map(words).unwrap_or_default();
+        let request =
+            format!("heartbeat {broker} {epoch} {metadata_offset} {wants_fence} {wants_shutdown} {offline} {cordoned}");
+        self.note(request, decision);
     }
 
     /// Only one at a time: Kafka fences several in the order of a hash table.

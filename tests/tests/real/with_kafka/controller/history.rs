@@ -28,6 +28,7 @@ pub struct History {
     /// Whose last heartbeat was answered with leave to stop.
     pub stopped: BTreeSet<BrokerId>,
     pub rng: Rng,
+    pub do_disks_change: bool,
     pub script: String,
     pub steps: Vec<Step>,
 }
@@ -42,6 +43,7 @@ impl History {
             inherited: -1,
             stopped: BTreeSet::new(),
             rng: Rng::new(seed),
+            do_disks_change: false,
             script: "begin\n".to_owned(),
             steps: Vec::new(),
         };
@@ -95,4 +97,9 @@ impl History {
 /// The error code.
 pub fn code<T>(result: &Result<T, Refused>) -> String {
     result.as_ref().map_or_else(|refused| refused.error.code(), |_| 0).to_string()
+}
+
+/// As `Decide.java` makes them.
+pub fn uuid(number: i32) -> [u8; 16] {
+    (1 << 64 | number as u128).to_be_bytes()
 }

@@ -1,6 +1,10 @@
 //! Where our controller decides otherwise than Apache Kafka's on purpose. The reasons are in the files that are named.
 
-use ottla_core::{controller::image::PartitionRegistration, error::ErrorCode};
+use ottla_core::{
+    controller::image::PartitionRegistration,
+    error::ErrorCode,
+    ids::{BrokerId, DirectoryId},
+};
 
 use super::history::Step;
 
@@ -14,6 +18,10 @@ pub enum Meant {
     ASecondMoveHasItsOwnLists,
     /// `controller/rules.rs`.
     PartitionZeroLowersNoMinimum,
+    /// These three: `controller/directories.rs`.
+    WhoIsInSyncIsOnItsNewDisk,
+    WithAllDisksLostItBeginsAnew,
+    AnOperatorMayElectANewDisk,
     /// This and those below: `controller/partition_edit.rs`.
     WhoIsMovedAwayIsNotEligible,
     ALastLeaderThatIsMovedAwayIsPassedOver,
@@ -22,11 +30,14 @@ pub enum Meant {
 }
 
 impl Meant {
-    pub const ALL: [Self; 8] = [
+    pub const ALL: [Self; 11] = [
         Self::WhoStoppedMakesRoom,
         Self::NoChangeRaisesTheEpoch,
         Self::ASecondMoveHasItsOwnLists,
         Self::PartitionZeroLowersNoMinimum,
+        Self::WhoIsInSyncIsOnItsNewDisk,
+        Self::WithAllDisksLostItBeginsAnew,
+        Self::AnOperatorMayElectANewDisk,
         Self::WhoIsMovedAwayIsNotEligible,
         Self::ALastLeaderThatIsMovedAwayIsPassedOver,
         Self::NobodyIsNoLastLeader,
@@ -39,11 +50,18 @@ impl Meant {
         if error == Some(ErrorCode::DuplicateBrokerRegistration) && has_stopped {
             return Some(Self::WhoStoppedMakesRoom);
         }
-        // Kafka makes a record to forget who is eligible, and takes any record for an election.
-        if let (["elect", topic, index, _], "0") = (&Vec::from_iter(step.request.split(' '))[..], theirs) {
-            let one = step.before.topic_named(topic)?.partitions().get(&index.parse().ok()?)?;
-            let is_met = !one.eligible.is_empty() && is_enough_by_zero(step, topic, one);
-            return is_met.then_some(Self::PartitionZeroLowersNoMinimum);
+        if let ["elect", topic, index, kind] = Vec::from_iter(step.request.split(' '))[..] {
+            let [before, ours] = [&step.before, &step.after]
+                .map(|image| image.topic_named(topic)?.partitions().get(&index.parse().ok()?));
+            let (before, ours) = before.zip(ours)?;
+            // Kafka makes a record to forget who is eligible, and takes any record for an election.
+            if theirs == "0" && !before.eligible.is_empty() && is_enough_by_zero(step, topic, before) {
+                return Some(Self::PartitionZeroLowersNoMinimum);
+            }
+            let is_new = ours.leader.is_some_and(|leader| new_disk(step, before, leader) == ours.directory(leader));
+            if kind == "1" && error == Some(ErrorCode::EligibleLeadersNotAvailable) && is_new {
+                return Some(Self::AnOperatorMayElectANewDisk);
+            }
         }
         let has_thrown = error == Some(ErrorCode::UnknownServerError) || theirs.contains("is not assigned to this");
         let is_moved_away =
@@ -59,6 +77,11 @@ impl Meant {
         ours: &PartitionRegistration,
         theirs: &PartitionRegistration,
     ) -> Option<Self> {
+        let is_elsewhere =
+            |replica: &BrokerId| theirs.directory(*replica).is_some_and(|disk| ours.directory(*replica) != Some(disk));
+        if ours.replicas.iter().any(is_elsewhere) {
+            return Self::of_disks(step, before, ours, theirs);
+        }
         let is_ours_with = |edit: fn(&mut PartitionRegistration)| {
             let mut edited = theirs.clone();
             edit(&mut edited);
@@ -88,10 +111,38 @@ impl Meant {
             _ => return None,
         })
     }
+
+    /// Who leads may differ too, where ours has a leader on a disk of which Kafka has not heard.
+    fn of_disks(
+        step: &Step,
+        before: &PartitionRegistration,
+        ours: &PartitionRegistration,
+        theirs: &PartitionRegistration,
+    ) -> Option<Self> {
+        let is_moved = |replica: &BrokerId| new_disk(step, before, *replica) == ours.directory(*replica);
+        let is_as_theirs = |replica: &BrokerId| ours.directory(*replica) == theirs.directory(*replica);
+        if !step.request.starts_with("alter") {
+            return (theirs.leader.is_none() && ours.replicas.iter().all(is_moved))
+                .then_some(Self::WithAllDisksLostItBeginsAnew);
+        }
+        let is_met = ours
+            .replicas
+            .iter()
+            .all(|replica| is_as_theirs(replica) || is_moved(replica) && ours.in_sync.contains(replica));
+        let is_led_alike = (ours.leader, &ours.in_sync) == (theirs.leader, &theirs.in_sync);
+        (is_met && (is_led_alike || ours.leader.iter().any(is_moved))).then_some(Self::WhoIsInSyncIsOnItsNewDisk)
+    }
 }
 
 /// It has more replicas than partition 0, and as many in sync as that has at all.
 fn is_enough_by_zero(step: &Step, topic: &str, one: &PartitionRegistration) -> bool {
     let of_zero = step.before.topic_named(topic).map(|topic| topic.replication_factor());
     of_zero.is_some_and(|of_zero| of_zero < one.replicas.len() && of_zero <= one.in_sync.len())
+}
+
+/// The only disk of a replica's broker, if the replica is thought to be on another.
+fn new_disk(step: &Step, one: &PartitionRegistration, replica: BrokerId) -> Option<DirectoryId> {
+    let broker = step.before.broker(replica)?;
+    let [only] = broker.directories[..] else { return None };
+    (!broker.has_online(one.directory(replica)?)).then_some(only)
 }

@@ -10,18 +10,25 @@ use super::{
     history::{History, code},
 };
 
+fn words(replicas: &[BrokerId]) -> String {
+    replicas.iter().map(|replica| format!(" {replica}")).collect()
+}
+
 impl History {
-    /// One to three brokers, and their words.
-    fn replicas(&mut self) -> (Vec<BrokerId>, String) {
+    /// One to three brokers.
+    fn replicas(&mut self) -> Vec<BrokerId> {
         let mut left = BROKERS.to_vec();
         let count = self.rng.one_of(&[1, 2, 2, 3, 3]);
-        let replicas: Vec<_> = (0..count).map(|_| left.remove(self.rng.below(left.len() as u64) as usize)).collect();
-        let words = replicas.iter().map(|replica| format!(" {replica}")).collect();
-        (replicas, words)
+        (0..count).map(|_| left.remove(self.rng.below(left.len() as u64) as usize)).collect()
     }
 
     pub fn create(&mut self, topic: &str) {
-        let (replicas, words) = self.replicas();
+        let replicas = self.replicas();
+        self.create_on(topic, replicas);
+    }
+
+    pub fn create_on(&mut self, topic: &str, replicas: Vec<BrokerId>) {
+        let words = words(&replicas);
         let assignments = vec![(0, replicas)];
         let new =
             NewTopic { name: topic.into(), partitions: -1, replication_factor: -1, assignments, ..NewTopic::default() };
@@ -30,7 +37,8 @@ impl History {
     }
 
     pub fn grow(&mut self, topic: &str, count: i32) {
-        let (replicas, words) = self.replicas();
+        let replicas = self.replicas();
+        let words = words(&replicas);
         let new = NewPartitions { topic: topic.into(), count, assignments: Some(vec![replicas]) };
         let decision = self.controller.create_partitions(&mut self.rng, &[new], false);
         self.note(format!("grow {topic} {count}{words}"), decision.map(|reply| code(&reply[0])));
@@ -44,11 +52,12 @@ impl History {
 
     /// Or takes that back.
     pub fn reassign(&mut self, topic: &str, partition: PartitionIndex) {
-        let (replicas, words) = self.rng.one_in(2).then(|| self.replicas()).unzip();
+        let replicas = self.rng.one_in(2).then(|| self.replicas());
+        let words = words(replicas.as_deref().unwrap_or_default());
         let (asked, may_change_factor) =
             (Reassignment { topic: topic.into(), partition, replicas }, !self.rng.one_in(4));
         let decision = self.controller.alter_partition_reassignments(&[asked], may_change_factor);
-        let request = format!("reassign {topic} {partition} {may_change_factor}{}", words.unwrap_or_default());
+        let request = format!("reassign {topic} {partition} {may_change_factor}{words}");
         self.note(request, decision.map(|reply| code(&reply[0])));
     }
 
@@ -58,6 +67,10 @@ impl History {
             true => ("unclean.leader.election.enable", self.rng.one_of(&[None, Some("false"), Some("true")])),
             false => ("min.insync.replicas", self.rng.one_of(&[None, Some("1"), Some("2"), Some("2"), Some("3")])),
         };
+        self.set(topic, name, value);
+    }
+
+    pub fn set(&mut self, topic: &str, name: &str, value: Option<&str>) {
         let resource = if topic.is_empty() { ConfigResource::all_brokers() } else { ConfigResource::topic(topic) };
         let operation = if value.is_some() { ConfigOperation::Set } else { ConfigOperation::Delete };
         let edits = vec![ConfigEdit { name: name.into(), operation, value: value.map(Into::into) }];

@@ -101,7 +101,7 @@ impl History {
 
     /// In a session: where the follower says nothing new and can be told nothing new, ours passes the partition over.
     pub fn fetch(&mut self, at: FollowerPosition, is_new: bool) {
-        let FollowerPosition { replica, epoch, log_end: offset, log_start } = at;
+        let FollowerPosition { replica, epoch, log_end: offset, log_start, .. } = at;
         let known =
             Known { replica: Some(replica), offset, high_watermark: self.partition().high_watermark(), log_start };
         if is_new || !self.partition().is_quiet(known) {

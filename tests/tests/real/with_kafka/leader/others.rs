@@ -18,7 +18,7 @@ pub struct Follower {
 
 impl Follower {
     pub fn new(id: i32) -> Self {
-        let at = FollowerPosition { replica: BrokerId(id), epoch: 1, log_end: 0, log_start: 0 };
+        let at = FollowerPosition { replica: BrokerId(id), epoch: 1, log_end: 0, log_start: 0, has_room: true };
         Self { at, is_silent: false, said: None }
     }
 

@@ -10,7 +10,7 @@ export const configsEn = {
   'settings.inert': 'Kafka knows this setting. Here it is kept, and changes nothing.',
 
   'config.retention.bytes':
-    'How much of the log is kept: up to so many bytes per partition, whole segments at a time. -1: no bound.',
+    'The oldest segment of a partition goes once so many bytes are left without it. -1: no bound.',
   'config.cleanup.policy':
     'Whether old records go by retention (delete), or all but the last of each key may go (compact).',
   'config.min.cleanable.dirty.ratio':
@@ -27,7 +27,8 @@ export const configsEn = {
   'config.max.decompressed.message.bytes':
     'The largest record that is taken in a compressed batch, before compression.',
   'config.flush.messages': 'Flush after so many records. 1: acknowledge only what is flushed.',
-  'config.min.insync.replicas': 'How many replicas must hold a record before acks=all is answered.',
+  'config.min.insync.replicas':
+    'With fewer replicas in sync than this, acks=all is refused. It always waits for all that are in sync.',
   'config.unclean.leader.election.enable':
     'Whether a replica that is not in sync may lead when no other can, which loses records.',
   'config.compression.type': 'The codec that batches are stored with; producer keeps what was sent.',

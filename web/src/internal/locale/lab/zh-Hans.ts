@@ -129,7 +129,7 @@ export const labZhHans: Record<keyof typeof labEn, Message> = {
   'anomaly.duplicate': '只发送过一次的消息出现了两次。',
   'anomaly.offset-rewrite': '已确认的消息不在当初确认的位移上。',
   'anomaly.lost-write': '已确认的消息不见了，而其后的消息还能读到。',
-  'anomaly.unseen': '把日志读到末尾，也没有见到一条已确认的消息。',
+  'anomaly.unseen': '把日志读到末尾，仍有一条已确认的消息没有出现。',
   'violation.at': '在 {time}：',
   'violation.means': '{code} 的含义',
   'violation.failed': '引擎已停止',

@@ -43,5 +43,5 @@ export const logsEn = {
   'lesson.keys.belief':
     '“Records without a key go to the partitions in turn, one by one.” Producers did that before Kafka 2.4.',
   'lesson.keys.real':
-    'The partition is `murmur2(key)` modulo the number of partitions. Add partitions, and the same key may land elsewhere. A batch is full at `batch.size`, 16,384 bytes unless you set it.',
+    'In the Java client the partition is `murmur2(key)` modulo the number of partitions. Add partitions, and the same key may land elsewhere. A batch is full at `batch.size`, 16,384 bytes unless you set it.',
 } as const;

@@ -42,5 +42,5 @@ export const logsZhHans: Record<keyof typeof logsEn, Message> = {
   'lesson.keys.4.seen': '每写够一个批次的量，生产者就换一个分区。时间长了，各个分区都有份。',
   'lesson.keys.belief': '“没有键的消息会逐条轮流写到各个分区。”Kafka 2.4 之前的生产者才这样做。',
   'lesson.keys.real':
-    '分区号是 `murmur2(key)` 除以分区数的余数。增加分区后，同一个键可能落到别处。批次写到 `batch.size` 就算装满，默认 16,384 字节。',
+    '在 Java 客户端中，分区号是 `murmur2(key)` 除以分区数的余数。增加分区后，同一个键可能落到别处。批次写到 `batch.size` 就算装满，默认 16,384 字节。',
 };

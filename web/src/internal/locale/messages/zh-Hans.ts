@@ -30,7 +30,7 @@ export const messagesZhHans: Record<keyof typeof messagesEn, Message> = {
   'records.read-at': '读取于 {time}',
   'records.found': '读取的 {seen} 条中有 {count} 条包含此文本',
   'records.not-found': '读取的消息都不包含此文本。',
-  'records.absent.deleted': '分区 {partition} 中位移 {offset} 的消息已删除：保留期已过，或有人下令删除。',
+  'records.absent.deleted': '分区 {partition} 中位移 {offset} 的消息已删除：被保留策略清除，或有人下令删除。',
   'records.absent.compacted': '分区 {partition} 中位移 {offset} 的消息已不在。压实只保留每个键的最后一条消息。',
   'records.absent.unread': '分区 {partition} 在位移 {offset} 没有已提交的消息。消费者只能读到已提交的消息。',
   'records.leaderless': { other: '{count} 个分区暂无领导者副本：{partitions}。等有了再读取其中的消息。' },

@@ -17,7 +17,7 @@ export const producerEn = {
   'producer.serializer': 'Serializer',
   'producer.serializer.role': 'key and value become bytes',
   'producer.partitioner': 'Partitioner',
-  'producer.partitioner.role': 'by key, else where there is room',
+  'producer.partitioner.role': 'by key, else one for a batch’s worth',
   'producer.batches': 'Batches',
   'producer.batches.role': 'one queue for each partition, until they are acknowledged',
   'producer.empty': 'none',

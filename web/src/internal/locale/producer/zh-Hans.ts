@@ -16,7 +16,7 @@ export const producerZhHans: Record<keyof typeof producerEn, Message> = {
   'producer.serializer': '序列化器',
   'producer.serializer.role': '把键和值变成字节',
   'producer.partitioner': '分区器',
-  'producer.partitioner.role': '按键选择；没有键就选有空位的',
+  'producer.partitioner.role': '按键选择；没有键就写够一批再换',
   'producer.batches': '批次',
   'producer.batches.role': '每个分区一个队列，确认之前一直在这里',
   'producer.empty': '无',

@@ -24,7 +24,7 @@ export const topicsZhHans: Record<keyof typeof topicsEn, Message> = {
   'partition.size': '大小',
   'topics.name': '名称',
   'topics.offsets': '位移数',
-  'topics.offsets.words': '位移数：每条消息占一个；事务的结束标记和已被压实的消息也各占一个。',
+  'topics.offsets.words': '位移数：每条消息占一个；事务的结束标记和压实时已删除的消息也各占一个。',
   'topics.partitions': '分区数',
   'topics.replicas': '副本数',
   'topics.groups': '读取它的消费者组',
