@@ -264,6 +264,7 @@ impl Invariants {
             Event::LogDirReadOnly { .. } | Event::LogDirOffline { .. } => {
                 self.has_failed.insert(index, true);
                 self.groups.forget(index, None);
+                self.on_unclean_end(index);
             }
             Event::LogDirOpened { recovered } => {
                 self.mark(if recovered { "opened after a crash" } else { "opened after a clean stop" });
@@ -357,6 +358,12 @@ impl Invariants {
         self.exchanges.on_ended(server);
     }
 
+    /// Its next registration names no clean stop. That counts where not every record is flushed.
+    fn on_unclean_end(&mut self, server: u32) {
+        let own = self.ghosts.keys().filter(|(of, _)| *of == server && self.row == Row::Append);
+        own.for_each(|(_, id)| self.replication.losses.on_unclean_end(*id, server));
+    }
+
     /// A process that served is about to end: what it had promised is written down.
     pub(super) fn on_ended(&mut self, server: &Server, loss: Loss) {
         let index = index_of(server);
@@ -369,9 +376,8 @@ impl Invariants {
                 self.replication.losses.lose_all();
             }
         }
-        if loss == Loss::Process && self.row == Row::Append {
-            let own = self.ghosts.keys().filter(|(of, _)| *of == index);
-            own.for_each(|(_, id)| self.replication.losses.on_killed(*id, index));
+        if loss == Loss::Process {
+            self.on_unclean_end(index);
         }
         // If it had not opened its dir, the promises of the life before stand.
         let Some(topics) = server.node.as_ref().and_then(|node| node.topics()) else { return };

@@ -18,8 +18,8 @@ pub(super) struct Losses {
     copies_min: SortedMap<TopicPartition, usize>,
     /// By partition, servers. What counts is what a crash may have taken, not what it really took.
     suspects: SortedMap<(TopicPartition, u32), Evidence>,
-    /// Only their process was ended. They excuse no loss, but a controller cannot tell them from suspects.
-    killed: SortedSet<(TopicPartition, u32)>,
+    /// Only their process was ended, or a commit failed. They excuse no loss, but a controller cannot tell them from suspects.
+    unclean: SortedSet<(TopicPartition, u32)>,
     exposed: SortedSet<TopicPartition>,
     lost: SortedSet<TopicPartition>,
     is_all_lost: bool,
@@ -65,13 +65,13 @@ impl Losses {
         }
     }
 
-    pub fn on_killed(&mut self, id: TopicPartition, server: u32) {
-        self.killed.insert((id, server));
+    pub fn on_unclean_end(&mut self, id: TopicPartition, server: u32) {
+        self.unclean.insert((id, server));
     }
 
     /// Whether a replica need not be eligible (KIP-966): it has ended uncleanly, or enough others were in sync `later` than it.
     pub fn may_be_passed_over(&self, id: TopicPartition, server: u32, later: usize) -> bool {
-        let is_unclean = self.is_suspect(id, server) || self.killed.contains(&(id, server));
+        let is_unclean = self.is_suspect(id, server) || self.unclean.contains(&(id, server));
         is_unclean || later >= self.copies_min.get(&id).copied().unwrap_or(1)
     }
 
@@ -83,7 +83,7 @@ impl Losses {
     /// It is in sync again, with all that was committed.
     pub fn clear(&mut self, id: TopicPartition, server: u32) {
         self.suspects.remove(&(id, server));
-        self.killed.remove(&(id, server));
+        self.unclean.remove(&(id, server));
     }
 
     /// Where commits are `relaxed`, a loss of power takes some of them, of metadata too, and its broker stays eligible for what
@@ -163,7 +163,7 @@ mod tests {
     fn a_process_that_was_ended_excuses_no_loss_and_is_not_trusted_until_it_is_in_sync() {
         let (mut losses, [id, _]) = two();
         losses.suspect(id, 0, Evidence::None);
-        losses.on_killed(id, 1);
+        losses.on_unclean_end(id, 1);
         assert_eq!([0, 1, 2].map(|server| losses.may_be_passed_over(id, server, 1)), [true, true, false]);
         assert!(!losses.excuse(id));
         losses.clear(id, 1);
