@@ -171,9 +171,14 @@ impl Broker {
         self.topics.catalog.kraft_version = level;
     }
 
-    /// Clients are let in. False if they are already.
-    pub fn open_to_clients(&mut self) -> bool {
-        !std::mem::replace(&mut self.is_open, true)
+    pub fn open_to_clients(&mut self) {
+        self.is_open = true;
+    }
+
+    /// They are to ask another broker, since this one's storage has failed. Peers stay.
+    pub fn close_to_clients(&mut self, turn: &mut Turn<'_>) {
+        self.is_open = false;
+        self.network.close_clients(turn, CloseReason::StorageFailed);
     }
 
     /// Topics that clients asked for and that the controller is to create.

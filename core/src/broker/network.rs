@@ -159,6 +159,10 @@ impl Network {
         self.close_each(turn, why, |_| true);
     }
 
+    pub fn close_clients(&mut self, turn: &mut Turn<'_>, why: CloseReason) {
+        self.close_each(turn, why, |connection| connection.listener == Listener::Client);
+    }
+
     /// Connections that ended since this was asked last.
     pub fn take_closed(&mut self) -> Vec<ConnectionId> {
         std::mem::take(&mut self.closed)

@@ -39,7 +39,7 @@ use crate::{
     effect::Address,
     error::Fatal,
     ids::*,
-    log::{CommitOutcome, layout::METADATA_TOPIC},
+    log::{CommitOutcome, DirState, layout::METADATA_TOPIC},
     quorum::{FoundLog, LogPosition, MetadataLog, QuorumOptions, ReplicaKey, Voters},
     sorted::SortedMap,
     time::{Instant, sooner},
@@ -101,6 +101,10 @@ pub struct Cluster {
     controller: Controller<Due>,
     /// `None`: a controller that is no broker.
     registration: Option<Registration>,
+    /// Whoever runs it was told that it serves.
+    was_ready: bool,
+    /// Storage has failed: from then on the broker is out of date, if the others go on and it does not run again.
+    closes_at: Option<Instant>,
     links: Links,
     /// Of this log dir.
     directory: DirectoryId,
@@ -153,6 +157,8 @@ impl Cluster {
             log: MetadataLog::open(turn, broker.dir_mut(), found, (key, voters), options.quorum),
             controller: Controller::new(controller, Image::default(), 0),
             registration,
+            was_ready: false,
+            closes_at: None,
             links,
             directory,
             introduced: Introduced::default(),
@@ -211,6 +217,11 @@ impl Cluster {
             // What was led here may be led again only in an epoch that the controller gives.
             registration.begin_anew(turn.rng, turn.now.monotonic);
             broker.dir_mut().set_broker_epoch(-1);
+            let session = Duration::from_millis(broker.topics().catalog.config.broker_session_timeout.into());
+            self.closes_at.get_or_insert(turn.now.monotonic + session);
+        }
+        if broker.topics().dir.state() == DirState::Online && self.closes_at.take().is_some() && self.was_ready {
+            broker.open_to_clients();
         }
     }
 

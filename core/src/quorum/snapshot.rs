@@ -124,7 +124,8 @@ impl Quorum {
     pub fn on_snapshot_refused(&mut self, scene: &mut Scene<'_>) {
         if let Role::Follower(follower) = &mut self.role {
             follower.snapshot = None;
-            self.links.rest(follower.leader, scene.now + RETRY_BACKOFF);
+            // The next try costs the leader a load, and a full disk refuses it too.
+            self.links.rest(follower.leader, scene.now + self.options.fetch_timeout / 4);
         }
         self.pursue(scene);
     }

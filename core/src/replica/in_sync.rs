@@ -39,9 +39,9 @@ impl Partition {
         }
     }
 
-    /// Whether it is led here, and would take records without that replica, which has no room.
-    pub(super) fn is_held_up_by(&self, replica: BrokerId) -> bool {
-        matches!(&self.role, Role::Leader(leader) if leader.is_in_the_way(replica, self.config.min_in_sync_replicas))
+    /// Whether it is led here without room, and would take records elsewhere.
+    pub(super) fn is_better_led_elsewhere(&self) -> bool {
+        matches!(&self.role, Role::Leader(leader) if leader.is_to_hand_over(self.config.min_in_sync_replicas))
     }
 
     /// Makes up for the Fetches that passed the partition over, before a lag is judged or the in-sync set changes.
@@ -67,6 +67,12 @@ impl Partition {
         let has_fallen = was_level && !leader.is_level(at.replica, log_end);
         let has_moved = self.advance(turn);
         has_moved || has_fallen || self.low_watermark() != low
+    }
+
+    /// A follower's log does not fit this one, and it has no room to mend that. True if the low watermark may have moved.
+    pub fn on_stuck(&mut self, replica: BrokerId) -> bool {
+        let Role::Leader(leader) = &mut self.role else { return false };
+        leader.on_stuck(replica)
     }
 
     /// True if some fell behind, and the controller is to be asked.

@@ -28,13 +28,14 @@ struct Follower {
     seen: Option<Seen>,
     /// When it last had everything that there was.
     caught_up_at: Option<Instant>,
+    /// Its latest Fetch asked for no bytes, whether or not it was at a place that this log has.
+    is_full: bool,
 }
 
 #[derive(Clone, Copy, Debug)]
 struct Seen {
     log_end: Offset,
     log_start: Offset,
-    has_room: bool,
     /// Of its broker.
     epoch: BrokerEpoch,
     at: Instant,
@@ -118,7 +119,7 @@ impl Leader {
         for id in placement.replicas.iter().filter(|id| **id != peers.me) {
             // Who is in sync has a lag's time to show it.
             let caught_up_at = placement.in_sync.contains(id).then_some(now);
-            followers.entry(*id).or_insert(Follower { seen: None, caught_up_at });
+            followers.entry(*id).or_insert(Follower { seen: None, caught_up_at, is_full: false });
         }
     }
 
@@ -138,13 +139,19 @@ impl Leader {
     }
 
     /// Whether a replica, this one too, can take no records while enough of those in sync can (decision 40).
-    pub fn is_in_the_way(&self, id: BrokerId, in_sync_min: u32) -> bool {
+    fn is_in_the_way(&self, id: BrokerId, in_sync_min: u32) -> bool {
         let has_room = |id: &BrokerId| match *id == self.peers.me {
             true => Some(self.peers.has_room()),
-            false => Some(self.followers.get(id)?.seen?.has_room),
+            false => self.followers.get(id).filter(|it| it.is_full || it.seen.is_some()).map(|it| !it.is_full),
         };
         let with_room = || self.placement.in_sync.iter().filter(|id| has_room(id) == Some(true)).count();
         has_room(&id) == Some(false) && with_room() >= in_sync_min as usize
+    }
+
+    /// Fewer than the minimum will do if they all have room: `acks=1` is taken there, and the lead cannot go round among the full.
+    pub fn is_to_hand_over(&self, in_sync_min: u32) -> bool {
+        let others = self.placement.in_sync.len().saturating_sub(1) as u32;
+        others > 0 && self.is_in_the_way(self.peers.me, in_sync_min.min(others))
     }
 
     pub fn has_proposal(&self) -> bool {
@@ -166,8 +173,14 @@ impl Leader {
             follower.caught_up_at = follower.caught_up_at.max(Some(seen.at));
         }
         let FollowerPosition { epoch, log_end, log_start, has_room, .. } = at;
-        follower.seen = Some(Seen { log_end, log_start, has_room, epoch, at: now, leader_end });
-        before.is_none_or(|seen| (seen.log_end, seen.log_start, seen.has_room) != (log_end, log_start, has_room))
+        follower.seen = Some(Seen { log_end, log_start, epoch, at: now, leader_end });
+        let had_room = !std::mem::replace(&mut follower.is_full, !has_room);
+        had_room != has_room || before.is_none_or(|seen| (seen.log_end, seen.log_start) != (log_end, log_start))
+    }
+
+    /// A follower's log does not fit this one, and it has no room to mend that. True if that is news.
+    pub fn on_stuck(&mut self, id: BrokerId) -> bool {
+        self.followers.get_mut(&id).is_some_and(|follower| !std::mem::replace(&mut follower.is_full, true))
     }
 
     /// Who is level at `log_end` is taken to have been so until now: its Fetches tell of no partition that nothing happens to.
@@ -219,8 +232,7 @@ impl Leader {
     /// further than one that is down.
     pub fn low_watermark(&self, own_start: Offset) -> Offset {
         let live = self.followers.iter().filter(|(id, follower)| {
-            self.peers.active.contains_key(id)
-                && (follower.seen.is_none_or(|seen| seen.has_room) || self.is_maximal(**id))
+            self.peers.active.contains_key(id) && (!follower.is_full || self.is_maximal(**id))
         });
         live.map(|(_, follower)| follower.seen.map_or(0, |seen| seen.log_start)).fold(own_start, Offset::min)
     }

@@ -90,8 +90,7 @@ impl Partitions {
 
     /// Whether something is led here that would take records if it were led elsewhere.
     pub fn is_better_led_elsewhere(&self) -> bool {
-        let full = self.replication.peers().filter(|peers| !peers.has_room());
-        full.is_some_and(|peers| self.iter().any(|partition| partition.is_held_up_by(peers.me)))
+        self.is_said_to_be_full() && self.iter().any(Partition::is_better_led_elsewhere)
     }
 
     /// What the controller says of a partition that has a replica here.

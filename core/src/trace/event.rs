@@ -163,6 +163,8 @@ words! {
         NoController = "no-controller",
         TooMany = "too-many",
         Stopping = "stopping",
+        /// The broker cannot write the metadata log, and so is out of date.
+        StorageFailed = "storage-failed",
     }
     /// What recovery made good of a log.
     Mended {

@@ -124,8 +124,9 @@ fn of_wait(why: WaitReason) -> &'static str {
 /// A world has no ten thousand connections, no answer that its version cannot say, no controller that is looked for in vain
 /// for so long, and hardly a frame that keeps all others waiting. What a broker notes in its last turn goes with its process.
 fn of_close(why: CloseReason) -> Option<&'static str> {
-    use CloseReason::{Hoarding, NoController, Stopping, TooMany, Unencodable, Unfinished};
-    (!matches!(why, TooMany | Unencodable | NoController | Unfinished | Hoarding | Stopping)).then(|| why.name())
+    use CloseReason::{Hoarding, NoController, Stopping, StorageFailed, TooMany, Unencodable, Unfinished};
+    (!matches!(why, TooMany | Unencodable | NoController | Unfinished | Hoarding | Stopping | StorageFailed))
+        .then(|| why.name())
 }
 
 fn of_error(error: ErrorCode) -> Option<&'static str> {

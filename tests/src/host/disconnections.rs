@@ -36,6 +36,7 @@ fn words(why: CloseReason) -> Option<&'static str> {
         CloseReason::UnsupportedVersion => {
             "it asked in a version that is not served: Kafka 4 has dropped those of old clients (KIP-896)"
         }
+        CloseReason::StorageFailed => "this broker cannot write its log dir, and serves nobody until it can",
         CloseReason::Undecodable => "its request could not be read",
         CloseReason::Unencodable => "the version of its request cannot hold the answer",
         CloseReason::Acks0Failed => "its records with acks=0 were refused; with acks=1 it would be told why",

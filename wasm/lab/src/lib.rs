@@ -25,6 +25,9 @@ use ottla_js::{
 use serde::{Deserialize, Serialize};
 use wasm_bindgen::prelude::*;
 
+/// A world remembers all that its clients did, to check it at the end; and a link of a few words can ask for a day of that.
+const MEMORY_BYTES_MAX: u64 = 1 << 30;
+
 /// Opens a scenario or a journal.
 #[wasm_bindgen(js_name = openLab)]
 pub fn open_lab(text: &str) -> Result<Lab, JsValue> {
@@ -66,6 +69,9 @@ impl Lab {
 
     /// Goes on for at most so many steps.
     pub fn advance(&self, steps: f64, until: JsValue) -> Result<JsValue, JsValue> {
+        if memory::bytes() > MEMORY_BYTES_MAX {
+            return Err(Refusal::new("no-memory", "the Lab has taken 1 GiB").into());
+        }
         let JsUntil { events, at } = if until.is_undefined() { JsUntil::default() } else { from_js(until)? };
         let until = Until { events, at: at.map(moment) };
         let mut timeline = self.0.borrow_mut();

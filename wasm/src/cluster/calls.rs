@@ -23,9 +23,9 @@ use crate::{convert, together};
 /// Between two looks at what brokers know, and how many there are.
 const LOOK: Duration = Duration::from_millis(10);
 const LOOKS_MAX: u32 = 50;
-/// What a partition without its leader, or a cluster without its controller, is answered with.
-const STORAGE_MAY_SAY_MORE: [&str; 4] =
-    ["KAFKA_STORAGE_ERROR", "LEADER_NOT_AVAILABLE", "NOT_LEADER_OR_FOLLOWER", "REQUEST_TIMED_OUT"];
+/// What a partition without its leader, a cluster without its controller, or a client that is sent away is answered with.
+const STORAGE_MAY_SAY_MORE: [&str; 5] =
+    ["KAFKA_STORAGE_ERROR", "LEADER_NOT_AVAILABLE", "NETWORK_EXCEPTION", "NOT_LEADER_OR_FOLLOWER", "REQUEST_TIMED_OUT"];
 
 impl Cluster {
     pub async fn topics(&self) -> Told {

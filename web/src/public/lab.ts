@@ -15,6 +15,7 @@ interface Home {
 /**
  * Calls may overlap: `state`, `events` and `journal` are answered at once. Whatever moves time (`step`, `stepUntil`,
  * `seek`, `command`) ends a longer way that is under way, which then resolves with the moment it got to.
+ * Once a lab and its forks have taken 1 GiB, going on rejects with 'no-memory'.
  */
 export class Lab implements AsyncDisposable {
   readonly #home: Home;

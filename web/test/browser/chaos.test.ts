@@ -104,6 +104,25 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
       await inSync(3);
     });
 
+  test('with one full disk of three, every partition of a new topic takes records', async () => {
+    const { lone } = await openCluster('en');
+    const offsets = await tab.look(
+      `const { cluster } = ottla;
+       const write = (topic, partition) => cluster.produce({ topic, partition, records: [{ value: 'v' }] });
+       await cluster.trouble(of, { isDiskFull: true });
+       await write('broken', 0);
+       const isActive = ({ id, logDir, quorum }) => id === of && logDir === 'read-only' && quorum?.life === 'running';
+       while (!(await cluster.standings()).some(isActive)) await new Promise(go => setTimeout(go, 50));
+       await cluster.createTopic({ name: 'new', partitions: 3 });
+       return (await Promise.all([0, 1, 2].map(partition => write('new', partition)))).map(told => Number(told.baseOffset));`,
+      lone,
+    );
+    expect(offsets).toEqual([0, 0, 0]);
+    await inSync(2);
+    await tab.look(`await ottla.cluster.trouble(of, { isDiskFull: false })`, lone);
+    await inSync(3);
+  });
+
   test('a link is cut, and mended, by dragging one broker to another', async () => {
     await openCluster('en');
     const drag = (meanwhile?: () => Promise<unknown>) => tab.drag('#member-1 .grip', '#member-3', meanwhile);

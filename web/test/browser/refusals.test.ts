@@ -57,7 +57,9 @@ describe.each(BROWSERS)('in %s', (browserName, startBrowser) => {
       for (let batch = 0; batch < 3; batch++) await large();
       faults.arm('overdrawn', 1);
       const refused = await refusal(large());
-      await cluster.deleteTopic('large');
+      // Longer than a broker's session: somebody still tells what there is to delete.
+      await rest(4_000);
+      await cluster.deleteTopic((await cluster.topics()).find(({ name }) => name !== 't').name);
       while ((await cluster.status()).state !== 'online') await rest(100);
       await send(cluster, 0, 5);
       const ends = (await cluster.topics()).map(({ name, partitions }) => name + ' ' + partitions[0].logEnd);

@@ -14,6 +14,7 @@
 //! Differs from Kafka
 //! - Kafka writes the new start down within a minute: a crash may bring deleted records back there.
 //! - Where storage is slower than the timeout, what is moved is REQUEST_TIMED_OUT, and moved all the same.
+//! - A replica that is out of sync and whose disk is full is not waited for. In Kafka its broker would be down.
 
 use kafka_wire::{
     DeleteRecordsRequest, DeleteRecordsResponse,

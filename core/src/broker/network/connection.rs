@@ -49,7 +49,7 @@ pub(super) enum Next {
 #[derive(Clone, Debug)]
 pub(super) struct Connection {
     pub id: ConnectionId,
-    listener: Listener,
+    pub listener: Listener,
     host: IpAddr,
     pub processor: u32,
     /// When it last had a whole request, or an answer. Bytes that never make a frame do not keep it alive.

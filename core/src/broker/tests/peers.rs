@@ -38,7 +38,7 @@ impl Stage {
         let key = ReplicaKey { id: BrokerId(1), directory: DirectoryId([1; 16]) };
         let address = Address { host: "broker".to_owned(), port: 9093 };
         stage.broker.join(Member { cluster_id: "a-cluster".to_owned(), key, address });
-        assert!(stage.broker.open_to_clients());
+        stage.broker.open_to_clients();
         stage.turn(|broker, turn| {
             broker.on_opened(turn, PEER, (Listener::Broker, "10.0.0.2:4000"));
             broker.on_opened(turn, CLIENT, (Listener::Client, "10.0.0.9:4000"));

@@ -197,10 +197,10 @@ fn who_is_unfenced_is_not_elected_for_what_has_just_gone_offline() {
     cluster.join(1);
     let topic = cluster.assigned("t", &[&[1]]);
     cluster.fence(1);
-    let two = vec![DirectoryId(uuid(1)), DirectoryId(uuid(12))];
-    cluster.register(&BrokerRegistrationRequest { directories: two.clone(), ..broker(1) }).unwrap();
+    let three = [1, 12, 13].map(|number| DirectoryId(uuid(number)));
+    cluster.register(&BrokerRegistrationRequest { directories: three.to_vec(), ..broker(1) }).unwrap();
     let before = cluster.partition(topic, 0).clone();
-    cluster.heartbeat(&Heartbeat { offline_directories: vec![two[0]], ..cluster.alive(1) });
+    cluster.heartbeat(&Heartbeat { offline_directories: vec![three[0]], ..cluster.alive(1) });
     assert!(cluster.image().is_active(BrokerId(1)));
     assert_eq!(cluster.partition(topic, 0).clone(), before);
 }

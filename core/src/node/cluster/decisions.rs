@@ -15,7 +15,7 @@ use crate::{
     error::ErrorCode,
     ids::*,
     log::DirState,
-    quorum::AppendError,
+    quorum::{AppendError, Question},
     record::internal::metadata::MetadataRecord,
     trace::Event,
     turn::Turn,
@@ -103,6 +103,9 @@ impl Cluster {
         match asked {
             Asked::ChangeVoters(change) => self.log.change_voters(turn, broker.dir_mut(), request, change),
             Asked::Quorum { question, leader } => {
+                if matches!(question, Question::BeginQuorumEpoch { .. }) && !self.log.is_member() {
+                    self.on_others_going_on(turn, broker);
+                }
                 self.log.on_question(turn, broker.dir_mut(), request, question);
                 if let Some((leader, address)) = leader.filter(|(leader, _)| self.leader() == Some(*leader)) {
                     self.links.learn(turn, leader, &address);

@@ -139,8 +139,19 @@ impl Cluster {
             (_, Life::Left) => turn.note(Event::BrokerLeft { epoch }),
             _ => {}
         }
-        if self.life() == Some(Life::Running) && broker.open_to_clients() {
-            turn.effects.push(Effect::Answer(NodeAnswer::Ready));
+        if self.life() == Some(Life::Running) {
+            self.closes_at = None;
+            broker.open_to_clients();
+            if !std::mem::replace(&mut self.was_ready, true) {
+                turn.effects.push(Effect::Answer(NodeAnswer::Ready));
+            }
+        }
+    }
+
+    /// Who cannot write the metadata log would tell its clients of the cluster as it was, for ever (decision 40).
+    pub(super) fn on_others_going_on(&self, turn: &mut Turn<'_>, broker: &mut Broker) {
+        if self.closes_at.is_some_and(|at| at <= turn.now.monotonic) {
+            broker.close_to_clients(turn);
         }
     }
 
@@ -152,6 +163,11 @@ impl Cluster {
         errand: Errand,
         what: Result<Answered, Lost>,
     ) {
+        let is_behind = matches!(&what, Ok(Answered::Heartbeat(told)) if !told.is_caught_up) && !self.is_controller();
+        // No leader calls on who does not vote.
+        if is_behind || (what.is_err() && !self.log.is_voter()) {
+            self.on_others_going_on(turn, broker);
+        }
         match (errand, what) {
             (Errand::Register(asked), Ok(Answered::Registered(epoch))) => {
                 self.on_registered(turn, broker, (asked.incarnation, Ok(epoch)));

@@ -111,6 +111,7 @@ fn a_damaged_snapshot_of_the_leaders_is_not_taken() {
     net.run_for(3 * SECOND);
     assert_eq!((net.told_end(away), net.snapshots_loaded()), (before, 0));
     assert!(matches!(net.noted[..], [Event::SnapshotRefused { .. }, ..]), "{:?}", net.noted);
+    assert!(net.noted.len() < 10, "it rests in between: {} times", net.noted.len());
     assert!(net.take_snapshot(leader));
     net.run_for(5 * SECOND);
     net.expect_converged("after a sound snapshot");

@@ -113,6 +113,11 @@ impl MetadataLog {
         self.history.latest().map(|(_, voters)| &voters[..])
     }
 
+    /// As far as this log has it.
+    pub fn is_voter(&self) -> bool {
+        self.current_voters().ids().any(|id| id == self.me.id)
+    }
+
     /// Whether the leader here needs to hear no more of `voter`.
     pub fn knows_voter(&self, voter: &Voter) -> bool {
         match self.named_voters() {

@@ -196,4 +196,7 @@ fn where_nobody_has_room_nobody_is_in_the_way() {
     assert_eq!(in_the_way(&leader), [false; 3]);
     leader.on_position(Instant(2), at(2, 20), 20);
     assert_eq!(in_the_way(&leader), [true, false, true]);
+    assert_eq!([1, 2].map(|min| leader.is_to_hand_over(min)), [true, false]);
+    leader.on_position(Instant(3), at(3, 20), 20);
+    assert!(leader.is_to_hand_over(3));
 }

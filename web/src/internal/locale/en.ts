@@ -272,6 +272,7 @@ export const en = {
   'why.emptied': 'nothing was left of it',
   'why.no-controller': 'no controller answered',
   'why.too-many': 'too many connections',
+  'why.storage-failed': 'the broker cannot write',
   'why.stopping': 'the broker stops',
   'why.no-space': 'no room is left in the browser’s storage',
   'why.missing': 'something that was stored is missing',

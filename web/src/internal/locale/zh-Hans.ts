@@ -261,6 +261,7 @@ export const zhHans: Catalogue = {
   'why.emptied': '其中已无内容',
   'why.no-controller': '没有控制器应答',
   'why.too-many': '连接太多',
+  'why.storage-failed': 'Broker 无法写入',
   'why.stopping': 'Broker 正在停止',
   'why.no-space': '浏览器的存储空间已满',
   'why.missing': '存储的某些内容不见了',

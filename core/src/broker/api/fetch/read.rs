@@ -270,10 +270,14 @@ impl Topics {
         let Reader::Replica { id: replica, epoch } = fetching.reader else { return self.note_consumer(turn, fetching) };
         for ((key, position), told) in fetching.partitions.iter().zip(&found.partitions) {
             let is_there = told.error.is_none() && told.diverging_epoch.is_none();
-            let Some(id) = self.located(key).ok().filter(|_| is_there) else { continue };
+            let Ok(id) = self.located(key) else { continue };
             let (log_end, log_start, has_room) = (position.offset, position.log_start, position.bytes_max > 0);
-            if self.partitions.on_position(turn, id, FollowerPosition { replica, epoch, log_end, log_start, has_room })
-            {
+            let at = FollowerPosition { replica, epoch, log_end, log_start, has_room };
+            let has_moved = match is_there {
+                true => self.partitions.on_position(turn, id, at),
+                false => !has_room && self.partitions.get_mut(id).is_some_and(|partition| partition.on_stuck(replica)),
+            };
+            if has_moved {
                 self.touch(id);
             }
         }

@@ -80,7 +80,7 @@ impl Meant {
         let is_elsewhere =
             |replica: &BrokerId| theirs.directory(*replica).is_some_and(|disk| ours.directory(*replica) != Some(disk));
         if ours.replicas.iter().any(is_elsewhere) {
-            return Self::of_disks(step, before, ours, theirs);
+            return Self::of_disks(step, topic, before, ours, theirs);
         }
         let is_ours_with = |edit: fn(&mut PartitionRegistration)| {
             let mut edited = theirs.clone();
@@ -115,6 +115,7 @@ impl Meant {
     /// Who leads may differ too, where ours has a leader on a disk of which Kafka has not heard.
     fn of_disks(
         step: &Step,
+        topic: &str,
         before: &PartitionRegistration,
         ours: &PartitionRegistration,
         theirs: &PartitionRegistration,
@@ -122,15 +123,23 @@ impl Meant {
         let is_moved = |replica: &BrokerId| new_disk(step, before, *replica) == ours.directory(*replica);
         let is_as_theirs = |replica: &BrokerId| ours.directory(*replica) == theirs.directory(*replica);
         if !step.request.starts_with("alter") {
-            return (theirs.leader.is_none() && ours.replicas.iter().all(is_moved))
+            let may_lead = ours.leader.is_none_or(|leader| step.after.is_active(leader));
+            return (theirs.leader.is_none() && may_lead && ours.replicas.iter().all(is_moved))
                 .then_some(Self::WithAllDisksLostItBeginsAnew);
         }
         let is_met = ours
             .replicas
             .iter()
             .all(|replica| is_as_theirs(replica) || is_moved(replica) && ours.in_sync.contains(replica));
-        let is_led_alike = (ours.leader, &ours.in_sync) == (theirs.leader, &theirs.in_sync);
-        (is_met && (is_led_alike || ours.leader.iter().any(is_moved))).then_some(Self::WhoIsInSyncIsOnItsNewDisk)
+        let placed = PartitionRegistration {
+            directories: ours.directories.clone(),
+            partition_epoch: before.partition_epoch + 1,
+            ..theirs.clone()
+        };
+        let is_elected_there = ours.leader != theirs.leader && ours.leader.iter().any(is_moved);
+        let is_rest_meant = || placed == *ours || Self::of_partition(step, topic, before, ours, &placed).is_some();
+        (is_met && ours.replicas == theirs.replicas && (is_elected_there || is_rest_meant()))
+            .then_some(Self::WhoIsInSyncIsOnItsNewDisk)
     }
 }
 
