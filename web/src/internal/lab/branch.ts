@@ -40,6 +40,12 @@ export interface Origin {
   from?: { number: number; at: number };
 }
 
+/** A journal with all the commands of a branch, and the moment at which it ends. */
+export interface Written {
+  at: number;
+  journal: string;
+}
+
 export class Branch extends Changing {
   events: LabEvent[] = [];
   /** Newest last. */
@@ -54,6 +60,8 @@ export class Branch extends Changing {
   given: { at: number; lines: string }[] = [];
   /** Somebody gave a command here, which no address holds. */
   isChangedByHand = false;
+  /** At its last command, or where it was forked: neither leaves a future, so nothing is missing. */
+  written: Written | undefined;
   failure: Failure | undefined;
   isClosed = false;
   /** Raised by whatever moves time. */
@@ -175,16 +183,9 @@ export class Branch extends Changing {
   /** What happens now, as a script says it. The future that was known is gone. Throws what the engine refuses. */
   async command(lines: string, by: 'hand' | 'lesson' = 'hand'): Promise<void> {
     const wasPlaying = this.activity.kind === 'playing';
-    const last = this.events.at(-1)?.number ?? -1;
     this.#turn++;
     try {
-      this.state = await this.lab.command(lines);
-      this.isChangedByHand ||= by === 'hand';
-      const { now } = this.state;
-      this.given = [...this.given.filter(({ at }) => at < now), { at: now, lines }];
-      this.recordedEnd = Math.min(this.recordedEnd, this.state.end);
-      // Its number will be another event's.
-      if (this.chosen && this.chosen.number > last) this.chosen = undefined;
+      await this.#give(lines, by);
     } catch (error) {
       // The engine says it of a line, in which nothing is wrong.
       throw failureOf(error).code === 'bad-scenario' && this.state.phase !== 'faults' ? { code: 'too-late' } : error;
@@ -196,10 +197,33 @@ export class Branch extends Changing {
     }
   }
 
+  /** With the commands that lie ahead, which the engine repeats but does not tell. */
+  async journal(): Promise<string> {
+    const [{ now }, journal] = await Promise.all([this.lab.state(), this.lab.journal()]);
+    return this.written && now < this.written.at ? this.written.journal : journal;
+  }
+
   async close(): Promise<void> {
     this.isClosed = true;
     this.#turn++;
     await this.lab.close().catch(() => undefined);
+  }
+
+  async #give(lines: string, by: 'hand' | 'lesson'): Promise<void> {
+    const { lab } = this;
+    const last = this.events.at(-1)?.number ?? -1;
+    // Sent together, so that nothing moves time in between. The first ends a way that the engine is on.
+    const [, before, state, journal] = await Promise.all([lab.step(0), lab.state(), lab.command(lines), lab.journal()]);
+    this.state = state;
+    // Blanks and comments.
+    if (state.step === before.step) return;
+    this.isChangedByHand ||= by === 'hand';
+    this.written = { at: state.now, journal };
+    this.given = [...this.given.filter(({ at }) => at < state.now), { at: state.now, lines }];
+    this.recordedEnd = Math.min(this.recordedEnd, state.end);
+    // Its number will be another event's.
+    if (this.chosen && this.chosen.number > last) this.chosen = undefined;
+    this.changed();
   }
 
   #run(until: LabUntil): Promise<Stop> {

@@ -126,6 +126,7 @@ export class LabSession extends Changing {
       const lab = await from.lab.fork();
       const origin = { number: ++this.#forks, from: { number: from.origin.number, at: from.state.now } };
       const branch = await Branch.of(lab, origin, from.recordedEnd);
+      branch.written = { at: branch.state.now, journal: await lab.journal() };
       // Meanwhile another world may have been opened, or the last place taken.
       if (!this.branches.includes(from) || this.branches.length >= BRANCHES_MAX) return await branch.close();
       branch.speed = from.speed;
@@ -163,11 +164,11 @@ export class LabSession extends Changing {
 
   /** The link to all that happened in this course of events. */
   async link(): Promise<string | undefined> {
-    return this.#try(async branch => writeLink(await branch.lab.journal()));
+    return this.#try(async branch => writeLink(await branch.journal()));
   }
 
   async journal(): Promise<string | undefined> {
-    return this.#try(branch => branch.lab.journal());
+    return this.#try(branch => branch.journal());
   }
 
   async #try<T>(what: (branch: Branch) => Promise<T>): Promise<T | undefined> {

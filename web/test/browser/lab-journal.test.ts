@@ -1,0 +1,52 @@
+/** What a branch's journal holds, in the real engine and without a page. */
+
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import type { Branch } from '../../src/internal/lab/branch.js';
+import { LabSession } from '../../src/internal/lab/session.js';
+import { readLink } from '../../src/internal/link.js';
+import { nodeDoor } from '../node-lab.js';
+
+const SECOND = 1_000_000;
+const KILL = 'kill 1 for 2s';
+const door = await nodeDoor();
+
+let lab: LabSession;
+let branch: Branch;
+
+beforeEach(async () => {
+  lab = new LabSession(door);
+  await lab.openText('ottla 1\nseed 7\nfaults none\n');
+  branch = lab.current!;
+  await branch.seek(3 * SECOND);
+});
+afterEach(() => Promise.all(lab.branches.map(branch => branch.close())));
+
+test('commands that lie ahead are saved and linked, until another cuts them off', async () => {
+  await Promise.all([branch.command(KILL), branch.seek(SECOND)]);
+  expect(branch.state.now).toBe(SECOND);
+  expect(await lab.journal()).toContain(KILL);
+  expect(await readLink((await lab.link())!)).toContain(KILL);
+  await branch.command('heal');
+  await branch.seek(0);
+  expect(await lab.journal()).not.toContain(KILL);
+  await branch.seek(4 * SECOND);
+  expect(await lab.journal()).toContain('end at 4s');
+});
+
+test('a comment is no work, and cuts off as little as a refusal does', async () => {
+  await branch.command('# nothing');
+  expect(lab.holdsWork).toBe(false);
+  await branch.command(KILL);
+  await branch.seek(SECOND);
+  await branch.command('# nothing');
+  await expect(branch.command('kilt 1')).rejects.toMatchObject({ code: 'bad-scenario' });
+  expect(branch.given.map(({ lines }) => lines)).toEqual([KILL]);
+  expect(await lab.journal()).toContain(KILL);
+});
+
+test('a fork that is turned back has the commands from before it left', async () => {
+  await branch.command(KILL);
+  await lab.fork();
+  await lab.current!.seek(0);
+  expect(await lab.journal()).toContain(KILL);
+});
