@@ -159,6 +159,13 @@ describe('a command', () => {
     expect(branch.chosen).toBeUndefined();
   });
 
+  test('that stops the engine says so', async () => {
+    const { lab, branch } = await opened();
+    for (const call of ['command', 'events'] as const) vi.spyOn(lab, call).mockRejectedValue({ code: 'closed' });
+    await expect(branch.command('heal')).rejects.toEqual({ code: 'closed' });
+    expect([branch.failure, branch.isMoving]).toEqual([{ code: 'closed' }, false]);
+  });
+
   test('that is refused changes nothing', async () => {
     const { branch } = await opened();
     await branch.seek(5 * SECOND);
@@ -218,6 +225,33 @@ describe('playing', () => {
     await vi.advanceTimersByTimeAsync(200);
     expect(branch.activity.kind).toBe('playing');
     expect(branch.state.now).toBeGreaterThan(now);
+    await branch.close();
+  });
+
+  test.each<[string, (branch: Branch) => Promise<unknown>]>([
+    ['a pause', branch => branch.pause()],
+    ['a seek', branch => branch.seek(20 * SECOND)],
+  ])('%s right behind a command ends it', async (_, move) => {
+    const { branch } = await opened();
+    void branch.play();
+    const both = Promise.all([branch.command('heal'), move(branch)]);
+    await vi.advanceTimersByTimeAsync(200);
+    expect((await both)[1]).not.toBe('superseded');
+    expect(branch.isMoving).toBe(false);
+  });
+
+  test('a command that comes before another is through does not end it', async () => {
+    const { lab, branch } = await opened();
+    void branch.play();
+    const command = lab.command.bind(lab);
+    vi.spyOn(lab, 'events').mockImplementationOnce(async () => {
+      lab.command = lines => new Promise(answer => setTimeout(() => answer(command(lines)), 10));
+      void branch.command('heal');
+      return [];
+    });
+    await branch.command('kill 1 for 1s');
+    await vi.advanceTimersByTimeAsync(200);
+    expect(branch.activity.kind).toBe('playing');
     await branch.close();
   });
 

@@ -182,18 +182,16 @@ export class Branch extends Changing {
 
   /** What happens now, as a script says it. The future that was known is gone. Throws what the engine refuses. */
   async command(lines: string, by: 'hand' | 'lesson' = 'hand'): Promise<void> {
-    const wasPlaying = this.activity.kind === 'playing';
-    this.#turn++;
+    const turn = ++this.#turn;
     try {
       await this.#give(lines, by);
     } catch (error) {
       // The engine says it of a line, in which nothing is wrong.
       throw failureOf(error).code === 'bad-scenario' && this.state.phase !== 'faults' ? { code: 'too-late' } : error;
     } finally {
-      this.activity = { kind: 'still' };
-      await this.#look();
-      // Also after a refusal, which has changed nothing.
-      if (wasPlaying && !this.isOver) void this.play();
+      // An engine that has only refused still answers.
+      await this.#look().catch(error => (this.failure ??= failureOf(error)));
+      if (turn === this.#turn) this.#goOn();
     }
   }
 
@@ -223,6 +221,13 @@ export class Branch extends Changing {
     this.recordedEnd = Math.min(this.recordedEnd, state.end);
     // Its number will be another event's.
     if (this.chosen && this.chosen.number > last) this.chosen = undefined;
+    this.changed();
+  }
+
+  /** After a command, refused or not: what played plays on, and any other way has ended. */
+  #goOn(): void {
+    if (this.activity.kind === 'playing' && !this.isOver && !this.failure) return void this.play();
+    this.activity = { kind: 'still' };
     this.changed();
   }
 
