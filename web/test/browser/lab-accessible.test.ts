@@ -24,6 +24,10 @@ for (const language of plainOnlyIn('zh-Hans', ['en', 'zh-Hans']))
   test(`a world by keyboard, on a phone: ${language}`, async () => {
     const words = WORDS[language];
     await tab.driver.resize(360, 780);
+    // The tab has kept what was done in the other language.
+    await tab.open(`${site.origin}/#lessons`);
+    await tab.has('.lessons');
+    await tab.look('sessionStorage.clear()');
     await tab.open('about:blank');
     await tab.open(`${site.origin}/#lab`);
     await tab.has('#open-title');

@@ -50,3 +50,20 @@ test('a fork that is turned back has the commands from before it left', async ()
   await lab.current!.seek(0);
   expect(await lab.journal()).toContain(KILL);
 });
+
+test('after an engine that stopped, each branch is saved, and opened again to come to the same', async () => {
+  await branch.command(KILL);
+  await branch.seek(4 * SECOND);
+  await lab.fork();
+  await lab.current!.command('heal');
+  const ends = async () => {
+    for (const branch of lab.branches) await branch.seek(8 * SECOND);
+    return lab.branches.map(({ origin, state }) => [origin, state.digest, state.notes]);
+  };
+  const before = await ends();
+  for (const branch of lab.branches) await branch.lab.close();
+  expect(await lab.journal()).toContain(KILL);
+  await lab.reopen();
+  expect([lab.current!.origin.number, lab.current!.state.now]).toEqual([1, 0]);
+  expect(await ends()).toEqual(before);
+});

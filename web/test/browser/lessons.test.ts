@@ -171,6 +171,20 @@ test('after an engine that stopped, the lesson is opened again with its world', 
   await tab.has('.steps > [data-done]');
 });
 
+test('after an engine that stopped, a lesson asks before it begins again without a fork', async () => {
+  await open(1, 'en');
+  await tab.has('#lesson-do:not(:disabled)');
+  await tab.click('.homes a', 'Lab');
+  await tab.click('#fork');
+  await tab.has('.branches');
+  await tab.click('.homes a', 'Lessons');
+  await tab.has('#lesson-do');
+  await tab.look(`ottla.Lab.prototype.step = () => Promise.reject({ code: 'closed' })`);
+  await tab.click('#transport-step');
+  await tab.click('.banner.alarm button');
+  await tab.has('#discard-title');
+});
+
 test('who is back before a link has opened goes on with the lesson', async () => {
   await open(1, 'en');
   await tab.has('#lesson-do:not(:disabled)');

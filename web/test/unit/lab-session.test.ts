@@ -1,6 +1,7 @@
 import { afterEach, describe, expect, test, vi } from 'vitest';
-import { BRANCHES_MAX, LabSession } from '../../src/internal/lab/session.js';
-import { LINK_BYTES_MAX, readLink, writeLink } from '../../src/internal/link.js';
+import { LabSession } from '../../src/internal/lab/session.js';
+import { BRANCHES_MAX } from '../../src/internal/lab/work.js';
+import { FILE_BYTES_MAX, LINK_BYTES_MAX, readLink, writeLink } from '../../src/internal/link.js';
 import { FakeLabDoor } from '../fake-lab.js';
 
 const SECOND = 1_000_000;
@@ -89,7 +90,7 @@ test('nothing is asked of what cannot be opened, after the way back, or where th
   await lab.openAddress(lab.address);
   expect([lab.branches.length, lab.waiting]).toEqual([2, undefined]);
   await lab.reopen();
-  expect([lab.branches.length, lab.waiting]).toEqual([1, undefined]);
+  expect([lab.branches.length, lab.waiting]).toEqual([2, undefined]);
 });
 
 test('what cannot be opened says why, once, and leaves open what was', async () => {
@@ -206,28 +207,28 @@ test('who comes back to the address of what is open stays with it', async () => 
   expect(lab.failure).toBeUndefined();
 });
 
+function storage(room = Infinity): void {
+  const kept = new Map<string, string>();
+  vi.stubGlobal('sessionStorage', {
+    getItem: (key: string) => kept.get(key) ?? null,
+    removeItem: (key: string) => kept.delete(key),
+    setItem(key: string, value: string) {
+      if (value.length > room) throw new DOMException('full', 'QuotaExceededError');
+      kept.set(key, value);
+    },
+  });
+}
+
+async function reloaded(hash = '#lab'): Promise<LabSession> {
+  const { lab } = session();
+  await lab.openAddress(hash);
+  return lab;
+}
+
+afterEach(() => vi.unstubAllGlobals());
+
 describe('a text that no link holds', () => {
   const LARGE = TEXT + '#'.repeat(LINK_BYTES_MAX);
-
-  function storage(room = Infinity): void {
-    const kept = new Map<string, string>();
-    vi.stubGlobal('sessionStorage', {
-      getItem: (key: string) => kept.get(key) ?? null,
-      removeItem: (key: string) => kept.delete(key),
-      setItem(key: string, value: string) {
-        if (value.length > room) throw new DOMException('full', 'QuotaExceededError');
-        kept.set(key, value);
-      },
-    });
-  }
-
-  async function reloaded(): Promise<LabSession> {
-    const { lab } = session();
-    await lab.openAddress('#lab');
-    return lab;
-  }
-
-  afterEach(() => vi.unstubAllGlobals());
 
   test('is there after a reload, until another is opened', async () => {
     storage();
@@ -242,10 +243,11 @@ describe('a text that no link holds', () => {
   });
 
   test('is said to be lost where the browser has no room, and no older one comes in its place', async () => {
-    storage(LARGE.length);
+    storage(LARGE.length + 500);
     const { lab } = session();
     await lab.openText(LARGE);
-    await lab.openText(`${LARGE}#`);
+    expect(lab.isLostOnReload).toBe(false);
+    await lab.openText(LARGE + '#'.repeat(501));
     expect(lab.isLostOnReload).toBe(true);
     expect((await reloaded()).current).toBeUndefined();
     await lab.openSeed('1');
@@ -258,5 +260,70 @@ describe('a text that no link holds', () => {
     expect(lab.failure).toBeUndefined();
     await lab.openText(LARGE);
     expect([lab.current?.state.seed, lab.isLostOnReload]).toEqual(['7', true]);
+  });
+});
+
+describe('commands and forks', () => {
+  async function worked(room?: number): Promise<LabSession> {
+    storage(room);
+    const { lab } = session();
+    await lab.openSeed('1');
+    await lab.fork();
+    await lab.current!.seek(SECOND);
+    await lab.current!.command('kill 1 for 2s');
+    return lab;
+  }
+
+  test('are there after each reload, at the beginning', async () => {
+    const { address, text } = await worked();
+    for (const hash of [address, '#lab']) {
+      const lab = await reloaded(hash);
+      expect([lab.address, lab.text, lab.branches.length, lab.current?.state.now]).toEqual([address, text, 2, 0]);
+      expect(await lab.journal()).toContain('kill 1 for 2s');
+    }
+    const lab = await reloaded();
+    await lab.fork();
+    await lab.drop(lab.branches[0]!);
+    expect((await reloaded()).branches.map(({ origin }) => origin.number)).toEqual([1, 2]);
+  });
+
+  test('that are not open yet give way only once they are given up', async () => {
+    await worked();
+    const lab = await reloaded(await writeLink(TEXT));
+    expect((await reloaded()).branches).toHaveLength(2);
+    await lab.discard();
+    expect([lab.text, lab.holdsWork, (await reloaded()).text]).toEqual([TEXT, false, undefined]);
+  });
+
+  test('stay kept if one of them does not open', async () => {
+    await worked();
+    const { lab, door } = session();
+    const open = door.open.bind(door);
+    vi.spyOn(door, 'open').mockImplementationOnce(open).mockRejectedValueOnce({ code: 'no-engine' });
+    await lab.openAddress('#lab');
+    expect([lab.failure?.code, door.opened[0]?.isClosed]).toEqual(['no-engine', true]);
+    await lab.openAddress('#lab');
+    expect(lab.branches).toHaveLength(2);
+  });
+
+  test('are said to be lost where the browser has no room', async () => {
+    expect((await worked(10)).isLostOnReload).toBe(true);
+  });
+
+  const BRANCH = { origin: { number: 0 }, isChangedByHand: true };
+  test.each([
+    { text: '#'.repeat(FILE_BYTES_MAX + 1) },
+    { address: 'javascript:0' },
+    { shown: 2 },
+    { branches: [null, null] },
+    { branches: Array(BRANCHES_MAX + 1).fill(BRANCH) },
+    { branches: [BRANCH, { ...BRANCH, written: { at: 1, journal: 1 } }] },
+    { branches: [BRANCH, { ...BRANCH, origin: { number: 1, from: {} } }] },
+  ])('are not read from what has another shape: %#', async damage => {
+    await worked();
+    const kept = JSON.parse(sessionStorage.getItem('ottla.lab')!) as object;
+    sessionStorage.setItem('ottla.lab', JSON.stringify({ ...kept, ...damage }));
+    const lab = await reloaded();
+    expect([lab.current, lab.failure, lab.holdsWork]).toEqual([undefined, undefined, false]);
   });
 });

@@ -11,10 +11,8 @@ import type { LabDoor } from '../lab.js';
 import { FILE_BYTES_MAX, LINK_BYTES_MAX, readLink, textOf, writeLink, LinkError } from '../link.js';
 import { Notices } from '../notices.js';
 import { Branch } from './branch.js';
-import { keepUnlinked, unlinkedText } from './unlinked.js';
+import { BRANCHES_MAX, keepWork, keptWork, openBranches, untouched, type Work } from './work.js';
 
-/** Worlds in memory at once. */
-export const BRANCHES_MAX = 6;
 export const SEED = /^[0-9]{1,20}$/;
 /** The Lab's own address, where what is too large for a link is found. */
 const OWN_ADDRESS = '#lab';
@@ -25,9 +23,6 @@ export interface Waiting {
   lesson?: number;
   open(): Promise<void>;
 }
-
-/** `address`: where the text came by one. */
-type Read = () => Promise<{ text: string | undefined; address?: string }>;
 
 export class LabSession extends Changing {
   readonly notices = new Notices();
@@ -40,7 +35,7 @@ export class LabSession extends Changing {
   draft: string | undefined;
   /** The hash that leads back here. */
   address = OWN_ADDRESS;
-  /** Neither the address nor the tab holds the text. */
+  /** Neither the address nor the tab holds all that is open. */
   isLostOnReload = false;
   isOpening = false;
   failure: Failure | undefined;
@@ -49,27 +44,34 @@ export class LabSession extends Changing {
 
   #turn = 0;
   #forks = 0;
+  /** From before a reload, until it is open again or has given way. */
+  #kept = keptWork();
 
   constructor(readonly door: LabDoor) {
     super();
   }
 
-  /** There is more than the address leads back to: commands, or forks. */
+  /** There is more than the address leads back to: commands, or forks, open or kept. */
   get holdsWork(): boolean {
-    return this.branches.some(({ isChangedByHand, origin }) => isChangedByHand || origin.from !== undefined);
+    const { branches } = this.#kept ?? this;
+    return branches.some(({ isChangedByHand, origin }) => isChangedByHand || origin.from !== undefined);
   }
 
   /** What an address's hash says; the Lab's own last address opens nothing, and calls off what is opening. */
   async openAddress(hash: string): Promise<void> {
+    const kept = this.#kept;
+    if (kept && (hash === kept.address || hash === OWN_ADDRESS)) return this.#open(async () => kept, 'agreed');
     const isOpen = hash === this.address;
-    const kept = hash === OWN_ADDRESS && this.text === undefined ? unlinkedText() : undefined;
-    await this.#open(async () => ({ text: isOpen ? kept : await readLink(hash), address: hash }));
+    await this.#open(async () => {
+      const text = isOpen ? undefined : await readLink(hash);
+      return text === undefined ? undefined : workOf(text, hash);
+    });
   }
 
   async openFile(file: Blob): Promise<void> {
     await this.#open(async () => {
       if (file.size > FILE_BYTES_MAX) throw new LinkError('file-too-large');
-      return { text: textOf(new Uint8Array(await file.arrayBuffer()), 'file-damaged') };
+      return workOf(textOf(new Uint8Array(await file.arrayBuffer()), 'file-damaged'));
     });
   }
 
@@ -80,17 +82,17 @@ export class LabSession extends Changing {
   }
 
   async openText(text: string): Promise<void> {
-    await this.#open(async () => ({ text }));
+    await this.#open(() => workOf(text));
   }
 
   /** In the place of whatever is open, without a question. */
   async replace(text: string, address?: string): Promise<void> {
-    await this.#open(async () => (address === undefined ? { text } : { text, address }), 'agreed');
+    await this.#open(() => workOf(text, address), 'agreed');
   }
 
-  /** Begins again with what was opened, after an engine that stopped: there is no work left to keep. */
+  /** Begins again after an engine that stopped, with the commands and forks that it had taken. */
   async reopen(): Promise<void> {
-    if (this.text !== undefined) await this.replace(this.text);
+    await this.#open(async () => this.#work, 'agreed');
   }
 
   /** Time stands still behind the question, and a world that was on its way is called off. */
@@ -114,7 +116,7 @@ export class LabSession extends Changing {
   show(branch: Branch): void {
     void this.current?.pause();
     this.current = branch;
-    this.changed();
+    this.#store();
   }
 
   /** Another course from here on: shown, and the one it left kept. */
@@ -131,6 +133,7 @@ export class LabSession extends Changing {
       if (!this.branches.includes(from) || this.branches.length >= BRANCHES_MAX) return await branch.close();
       branch.speed = from.speed;
       this.branches = [...this.branches, branch];
+      this.#follow(branch);
       this.show(branch);
       this.notices.say('notice.lab-forked');
     } catch (error) {
@@ -143,7 +146,7 @@ export class LabSession extends Changing {
     if (others.length === 0) return;
     this.branches = others;
     if (this.current === branch) this.show(others[0]!);
-    this.changed();
+    else this.#store();
     await branch.close();
   }
 
@@ -159,16 +162,22 @@ export class LabSession extends Changing {
   /** Says in the address what the page could not put elsewhere. */
   moveTo(address: string): void {
     this.address = address;
-    this.changed();
+    this.#store();
   }
 
   /** The link to all that happened in this course of events. */
   async link(): Promise<string | undefined> {
-    return this.#try(async branch => writeLink(await branch.journal()));
+    return this.#try(async branch => writeLink(await this.#journalOf(branch)));
   }
 
   async journal(): Promise<string | undefined> {
-    return this.#try(branch => branch.journal());
+    return this.#try(branch => this.#journalOf(branch));
+  }
+
+  /** Of an engine that stopped, what it last told. */
+  #journalOf(branch: Branch): Promise<string> {
+    const { text = '' } = this;
+    return branch.journal().catch(() => branch.written?.journal ?? text);
   }
 
   async #try<T>(what: (branch: Branch) => Promise<T>): Promise<T | undefined> {
@@ -180,23 +189,20 @@ export class LabSession extends Changing {
     }
   }
 
-  async #open(read: Read, loss: 'unasked' | 'agreed' = 'unasked'): Promise<void> {
+  async #open(read: () => Promise<Work | undefined>, loss: 'unasked' | 'agreed' = 'unasked'): Promise<void> {
     const turn = ++this.#turn;
     this.isOpening = true;
     this.failure = this.waiting = undefined;
     this.changed();
     try {
-      const { text: written, address } = await read();
-      if (written === undefined || turn !== this.#turn) return;
-      // As editors on Windows save it.
-      const text = written.replace(/^\ufeff/, '').replaceAll('\r\n', '\n');
-      const link = address ?? (new Blob([text]).size > LINK_BYTES_MAX ? OWN_ADDRESS : await writeLink(text));
-      const branch = await Branch.of(await this.door.open(text), { number: 0 });
-      if (turn !== this.#turn) return void branch.close();
+      const work = await read();
+      if (!work || turn !== this.#turn) return;
+      const branches = await openBranches(this.door, work);
+      const isWanted = turn === this.#turn;
       // Only here: what cannot be opened is worth no question, and commands can be given while a world opens.
-      if (loss === 'agreed' || !this.holdsWork) return this.#enter(text, link, branch);
-      void branch.close();
-      this.ask({ open: () => this.replace(text, link) });
+      if (isWanted && (loss === 'agreed' || !this.holdsWork)) return this.#enter(work, branches);
+      for (const branch of branches) void branch.close();
+      if (isWanted) this.ask({ open: () => this.replace(work.text, work.address) });
     } catch (error) {
       if (turn !== this.#turn) return;
       this.failure = failureOf(error);
@@ -209,15 +215,52 @@ export class LabSession extends Changing {
     }
   }
 
-  #enter(text: string, address: string, branch: Branch): void {
-    const before = this.branches;
+  #enter({ text, address, shown }: Work, branches: Branch[]): void {
+    for (const old of this.branches) void old.close();
+    this.#kept = undefined;
     this.text = text;
     this.address = address;
-    this.isLostOnReload = !keepUnlinked(address === OWN_ADDRESS ? text : undefined);
-    this.branches = [branch];
-    this.current = branch;
-    this.#forks = 0;
-    this.notices.speak({ key: 'notice.lab-opened', of: { seed: branch.state.seed } });
-    for (const old of before) void old.close();
+    this.branches = branches;
+    this.current = branches[shown]!;
+    this.#forks = Math.max(...branches.map(({ origin }) => origin.number));
+    for (const branch of branches) this.#follow(branch);
+    this.#store();
+    // They were of the world before.
+    this.notices.forgetDone();
+    if (this.holdsWork) this.notices.say('notice.lab-restored');
+    else this.notices.speak({ key: 'notice.lab-opened', of: { seed: this.current.state.seed } });
   }
+
+  get #work(): Work | undefined {
+    const { text, address, current } = this;
+    if (text === undefined || !current) return undefined;
+    const branches = this.branches.map(({ origin, isChangedByHand, written }) => ({
+      origin,
+      isChangedByHand,
+      written,
+    }));
+    return { text, address, branches, shown: this.branches.indexOf(current) };
+  }
+
+  /** Stores after each command, and not with each frame. */
+  #follow(branch: Branch): void {
+    let { written } = branch;
+    branch.watch(() => {
+      if (written === branch.written) return;
+      written = branch.written;
+      this.#store();
+    });
+  }
+
+  #store(): void {
+    this.isLostOnReload = !keepWork(this.holdsWork || this.address === OWN_ADDRESS ? this.#work : undefined);
+    this.changed();
+  }
+}
+
+/** `address`: where the text came by one. */
+async function workOf(written: string, address?: string): Promise<Work> {
+  // As editors on Windows save it.
+  const text = written.replace(/^\ufeff/, '').replaceAll('\r\n', '\n');
+  return untouched(text, address ?? (new Blob([text]).size > LINK_BYTES_MAX ? OWN_ADDRESS : await writeLink(text)));
 }

@@ -23,6 +23,9 @@ export const labEn = {
   'discard.words':
     'What you are opening takes the place of this world, with your commands and forks. To keep a branch, save its journal or copy its link first.',
   'discard.no': 'Stay with this world',
+  'discard.kept.words':
+    'This tab has kept your commands and forks from before the page was loaded again. What you are opening takes their place.',
+  'discard.kept.no': 'Go back to them',
   'discard.yes': 'Discard them and open it',
 
   'about.title': 'World',
@@ -45,6 +48,8 @@ export const labEn = {
     one: '{count} branch is open: close one first.',
     other: '{count} branches are open: close one first.',
   },
+  'about.unkept.work':
+    'The browser does not keep your commands and forks: they are gone after a reload. “{save}” keeps the branch that is shown as a file.',
   'about.unkept':
     'This world is too large for a link, and the browser does not keep it: it is gone after a reload. “{save}” keeps it as a file.',
   'about.other-build':
@@ -222,6 +227,7 @@ export const labEn = {
   'codes.faults': 'What can go wrong',
 
   'notice.lab-opened': 'Seed {seed} is open, paused at the start.',
+  'notice.lab-restored': 'Your commands and forks are back, paused at the start. “To the end” goes through them again.',
   'notice.lab-playing': 'Playing.',
   'notice.lab-paused': 'Paused at {time}.',
   'notice.lab-there': 'At {time}. {event}',

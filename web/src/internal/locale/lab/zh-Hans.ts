@@ -22,6 +22,8 @@ export const labZhHans: Record<keyof typeof labEn, Message> = {
   'discard.words':
     '要打开的内容会替换当前的模拟世界，你执行的命令和分叉都会丢失。想保留某个分支，请先保存运行记录或复制链接。',
   'discard.no': '留在当前的模拟世界',
+  'discard.kept.words': '这个标签页保留着重新加载网页之前你执行的命令和分叉。要打开的内容会替换它们。',
+  'discard.kept.no': '恢复这些改动',
   'discard.yes': '放弃改动并打开',
 
   'about.title': '模拟世界',
@@ -41,6 +43,8 @@ export const labZhHans: Record<keyof typeof labEn, Message> = {
   'about.link': '复制链接',
   'about.fork': '从此处分叉',
   'about.fork.full': { other: '已打开 {count} 个分支，请先关闭一个。' },
+  'about.unkept.work':
+    '浏览器没能保存你执行的命令和分叉：重新加载网页后就会丢失。点击“{save}”可以把当前显示的分支存为文件。',
   'about.unkept':
     '这个模拟世界太大，链接放不下，浏览器也没能保存它：重新加载网页后就会丢失。点击“{save}”可以把它存为文件。',
   'about.other-build':
@@ -210,6 +214,7 @@ export const labZhHans: Record<keyof typeof labEn, Message> = {
   'codes.faults': '可能出现的故障',
 
   'notice.lab-opened': '种子 {seed} 已打开，暂停在开头。',
+  'notice.lab-restored': '你执行的命令和分叉已恢复，暂停在开头。点击“跳到结尾”可以重放。',
   'notice.lab-playing': '正在播放。',
   'notice.lab-paused': '已暂停在 {time}。',
   'notice.lab-there': '现在是 {time}。{event}',

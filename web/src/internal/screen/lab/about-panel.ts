@@ -4,7 +4,7 @@ import { html, nothing } from 'lit';
 import { number, size } from '../../format.js';
 import type { Branch } from '../../lab/branch.js';
 import { moment } from '../../lab/moment.js';
-import { BRANCHES_MAX } from '../../lab/session.js';
+import { BRANCHES_MAX } from '../../lab/work.js';
 import { LINK_BYTES_MAX, LINK_LENGTH_WARNED } from '../../link.js';
 import { text } from '../../locale.js';
 import { shownText } from '../fragments.js';
@@ -22,6 +22,7 @@ export class AboutPanel extends LabScreen {
     if (!branch) return nothing;
     const { state } = branch;
     const script = this.lab.text ?? '';
+    const unkept = this.lab.holdsWork ? 'about.unkept.work' : 'about.unkept';
     const isFull = this.lab.branches.length >= BRANCHES_MAX;
     return html`
       <section class="card about" aria-labelledby="about-title">
@@ -34,7 +35,7 @@ export class AboutPanel extends LabScreen {
           </p>
         </header>
         ${isFull ? html`<p class="quiet-words">${text('about.fork.full', { count: BRANCHES_MAX })}</p>` : nothing}
-        ${this.lab.isLostOnReload ? html`<p class="banner" role="note">${text('about.unkept', { save: text('about.save') })}</p>` : nothing}
+        ${this.lab.isLostOnReload ? html`<p class="banner" role="note">${text(unkept, { save: text('about.save') })}</p>` : nothing}
         ${this.#notes(branch)}
         <dl class="facts">
           ${fact(text('about.build'), html`<code>${shownText(state.build, 60)}</code>`)}

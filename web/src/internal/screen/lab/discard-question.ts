@@ -38,6 +38,8 @@ export class DiscardQuestion extends Part {
     if (this.lab.waiting?.lesson !== undefined) return;
     this.#leave();
     this.lab.keep();
+    // What is only kept has yet to be opened, and a link to where one is leads nowhere.
+    if (!this.lab.current) void this.lab.openAddress(this.lab.address);
   };
 
   #discard = () => {

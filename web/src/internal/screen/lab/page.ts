@@ -54,8 +54,12 @@ export function labPage(lab: LabSession) {
 
 /** Above the world, not in its place: its journal can be saved before the answer, and a text that was typed stays. */
 function question(lab: LabSession) {
-  const asked = { words: text('discard.words'), no: text('discard.no'), yes: text('discard.yes') };
-  return html`<ottla-discard-question .lab=${lab} .asked=${asked}></ottla-discard-question>`;
+  return html`<ottla-discard-question .lab=${lab} .asked=${asked(lab)}></ottla-discard-question>`;
+}
+
+function asked({ current }: LabSession): DiscardQuestion['asked'] {
+  if (!current) return { words: text('discard.kept.words'), no: text('discard.kept.no'), yes: text('discard.yes') };
+  return { words: text('discard.words'), no: text('discard.no'), yes: text('discard.yes') };
 }
 
 function world(lab: LabSession) {

@@ -35,7 +35,7 @@ export function lessonPage(lessons: Lessons): TemplateResult {
       <div class="column">
         ${picture(lessons, course)}
         <ottla-client-list .course=${course}></ottla-client-list>
-        <ottla-violation-note .lab=${lab} .reopen=${() => lessons.replace(course.number)}></ottla-violation-note>
+        <ottla-violation-note .lab=${lab} .reopen=${() => lessons.open(course.number)}></ottla-violation-note>
         <p class="quiet-words">${text('lesson.closer')}</p>
         <ottla-transport .lab=${lab} .isBeside=${true}></ottla-transport>
         <ottla-event-list .lab=${lab}></ottla-event-list>

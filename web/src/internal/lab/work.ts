@@ -1,0 +1,84 @@
+/**
+ * What the Lab has open, as texts: enough to open it again after a reload, or after an engine that stopped.
+ *
+ * The tab keeps one at a time, and only where the address does not hold it all.
+ */
+
+import type { LabDoor } from '../lab.js';
+import { FILE_BYTES_MAX } from '../link.js';
+import { Branch } from './branch.js';
+
+/** Worlds in memory at once. */
+export const BRANCHES_MAX = 6;
+const KEY = 'ottla.lab';
+
+type Outline = Pick<Branch, 'origin' | 'isChangedByHand' | 'written'>;
+
+export interface Work {
+  text: string;
+  address: string;
+  branches: Outline[];
+  /** Its place among them. */
+  shown: number;
+}
+
+/** Of a text to which nothing was done yet. */
+export function untouched(text: string, address: string): Work {
+  return { text, address, branches: [{ origin: { number: 0 }, isChangedByHand: false, written: undefined }], shown: 0 };
+}
+
+/** All or none. Each stands at its beginning: what stopped an engine on the way would stop this one too. */
+export async function openBranches(door: LabDoor, work: Work): Promise<Branch[]> {
+  const branches: Branch[] = [];
+  try {
+    for (const { origin, isChangedByHand, written } of work.branches) {
+      const branch = await Branch.of(await door.open(written?.journal ?? work.text), origin);
+      branches.push(Object.assign(branch, { isChangedByHand, written }));
+    }
+    return branches;
+  } catch (error) {
+    for (const branch of branches) void branch.close();
+    throw error;
+  }
+}
+
+export function keptWork(): Work | undefined {
+  try {
+    const work = JSON.parse(sessionStorage.getItem(KEY) ?? '') as Work;
+    return isSound(work) ? work : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** In the place of the one before; undefined: none. False if it is too large, or the browser gives the page no storage. */
+export function keepWork(work: Work | undefined): boolean {
+  try {
+    // First: where there is no room for this one, the one before must not come back in its place.
+    sessionStorage.removeItem(KEY);
+    if (work && !isSound(work)) return false;
+    if (work) sessionStorage.setItem(KEY, JSON.stringify(work));
+    return true;
+  } catch {
+    return work === undefined;
+  }
+}
+
+const isCount = (value: number) => Number.isSafeInteger(value) && value >= 0;
+const isText = (value: unknown) => typeof value === 'string' && value.length <= FILE_BYTES_MAX;
+
+/** Another build may have written it, or another page of the site. Throws where a part is missing altogether. */
+function isSound({ text, address, branches, shown }: Work): boolean {
+  const isAddress = isText(address) && address.startsWith('#');
+  const isBounded = isCount(shown) && shown < branches.length && branches.length <= BRANCHES_MAX;
+  return isText(text) && isAddress && isBounded && branches.every(isOutline);
+}
+
+function isOutline({ origin: { number, from }, isChangedByHand, written }: Outline): boolean {
+  return (
+    isCount(number) &&
+    typeof isChangedByHand === 'boolean' &&
+    (from === undefined || (isCount(from.number) && isCount(from.at))) &&
+    (written === undefined || (isCount(written.at) && isText(written.journal)))
+  );
+}

@@ -1,0 +1,86 @@
+/** Commands and forks are not lost by accident: by keyboard, on a phone, over the real engine. */
+
+import { afterEach, describe, expect, test } from 'vitest';
+import { writeLink } from '../../src/internal/link.js';
+import { labEn } from '../../src/internal/locale/lab/en.js';
+import { labZhHans } from '../../src/internal/locale/lab/zh-Hans.js';
+import { violations } from './drive/axe.js';
+import { BROWSERS } from './drive/browsers.js';
+import { PAGE } from './drive/built.js';
+import { cutOff } from './drive/legible.js';
+import { eachTab } from './drive/site.js';
+import type { Tab } from './drive/tab.js';
+
+const OWN = await writeLink('ottla 1\nseed 7\nbrokers 3\nvoters 3\n');
+const OTHER = await writeLink('ottla 1\nseed 8\n');
+const WORDS = { en: labEn, 'zh-Hans': labZhHans };
+const LANGUAGES = ['en', 'zh-Hans'] as const;
+
+let tab: Tab;
+
+const isAt = (selector: string) => tab.until(selector, 'return root.activeElement?.matches(of)', selector);
+
+async function press(selector: string): Promise<void> {
+  await tab.tabTo(selector);
+  await tab.driver.press('Enter');
+}
+
+async function isLegible(name: string): Promise<void> {
+  expect(await violations(tab)).toEqual([]);
+  expect(await cutOff(tab, 'pre, .happened, svg, table')).toEqual([]);
+  await tab.screenshot(`lab-work-${name}`, false);
+}
+
+async function reloadAt(hash: string): Promise<void> {
+  await tab.look(`history.replaceState(null, '', of)`, hash);
+  await tab.driver.reload();
+}
+
+describe.each(BROWSERS)('in %s', (_, start) => {
+  eachTab(PAGE, start, async (opened, site) => {
+    tab = opened;
+    await tab.driver.resize(360, 780);
+    await tab.open(`${site.origin}/${OWN}`);
+    await tab.fill('[name=goto]', '3');
+    await tab.driver.press('Enter');
+    await tab.has('#now', '3.000000');
+    await tab.click('#member-2 .danger');
+    await tab.has('#member-2[data-state=down]');
+    await tab.click('#fork');
+    await tab.has('[data-branch="1"]');
+  });
+  afterEach(() => expect(tab.errors).toEqual([]));
+
+  test.each(LANGUAGES)('a reload keeps them, and a link asks before they are open: %s', async language => {
+    await tab.choose('#language', language);
+    const digest = await tab.text('#digest');
+    await tab.driver.reload();
+    await tab.has('[data-branch="1"][data-shown]', '0.000000');
+    await tab.has('.notice', String(WORDS[language]['notice.lab-restored']));
+    await isLegible(`restored-${language}`);
+    await reloadAt(OTHER);
+    await isAt('#discard-title');
+    await isLegible(`kept-${language}`);
+    await press('#discard-no');
+    await tab.until('their address', 'return location.hash === of', OWN);
+    await press('#transport-end');
+    await tab.has('#digest', digest);
+  });
+
+  test('a lesson asks before they are open', async () => {
+    await reloadAt('#lesson/1');
+    await isAt('#discard-title');
+    await press('#discard-no');
+    await tab.has('[data-branch="1"]');
+  });
+
+  test('the page says when the browser does not keep them', async () => {
+    await tab.look(`Storage.prototype.setItem = () => { throw new Error('full'); }`);
+    await tab.click('#fork');
+    for (const language of LANGUAGES) {
+      await tab.choose('#language', language);
+      await tab.has('.about .banner', String(WORDS[language]['about.unkept.work']).split('{')[0]);
+      await isLegible(`unkept-${language}`);
+    }
+  });
+});
