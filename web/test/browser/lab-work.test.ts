@@ -67,6 +67,23 @@ describe.each(BROWSERS)('in %s', (_, start) => {
     await tab.has('#digest', digest);
   });
 
+  test.each(LANGUAGES)('closing a branch that has commands, if only inherited, asks: %s', async language => {
+    const close = async (number: number) => {
+      await press(`[data-branch="${number}"] button:last-child`);
+      await isAt('#discard-title');
+    };
+    await tab.choose('#language', language);
+    await close(1);
+    await isLegible(`close-${language}`);
+    await press('#discard-no');
+    await isAt('#slider');
+    await close(0);
+    await close(1);
+    await press('#discard-yes');
+    await tab.has('main:not(:has(.branches, .discard))');
+    await isAt('#slider');
+  });
+
   test('a lesson asks before they are open', async () => {
     await reloadAt('#lesson/1');
     await isAt('#discard-title');

@@ -376,6 +376,7 @@ test('a fork goes its own way beside the original, and the two are compared', as
   await tab.until('the original', `return root.querySelector('[data-branch="0"]').hasAttribute('data-shown')`);
   expect(await tab.look(`return root.querySelector('.broker-state').textContent`)).toContain('serving');
   await tab.click('[data-branch="1"] button', 'Close');
+  await tab.click('#discard-yes');
   await tab.until('one course', `return root.querySelector('.branches') === null`);
 });
 
@@ -415,8 +416,13 @@ test('the focus is not lost with a button that has done its work', async () => {
     await pressed('#break-kill', '.break .done'),
     await pressed('#fork', '.branches'),
     await pressed('#back-to-original', '[data-branch="0"][data-shown]'),
-    await pressed('[data-branch="1"] button:last-child', 'main:not(:has(.branches))'),
-  ]).toEqual(['slider', 'slider', 'break-kill', 'fork', 'branches-title', 'slider']);
+    await pressed('[data-branch="1"] button:last-child', '.discard'),
+    await pressed('#discard-yes', 'main:not(:has(.branches))'),
+  ]).toEqual(['slider', 'slider', 'break-kill', 'fork', 'branches-title', 'discard-title', 'slider']);
+  await pressed('#draw', '.discard');
+  await pressed('#discard-yes', '#now', '0.000000 s');
+  await pressed('#fork', '.branches');
+  expect(await pressed('[data-branch="1"] button:last-child', 'main:not(:has(.branches))')).toBe('slider');
 });
 
 test('what the map cannot have done is told', async () => {

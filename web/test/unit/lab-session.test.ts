@@ -327,3 +327,15 @@ describe('commands and forks', () => {
     expect([lab.current, lab.failure, lab.holdsWork]).toEqual([undefined, undefined, false]);
   });
 });
+
+test('a branch without commands is closed unasked, and nothing is asked of the last one', async () => {
+  const { lab } = session();
+  await lab.openSeed('1');
+  await lab.fork();
+  const fork = lab.current!;
+  await fork.command('heal');
+  await lab.close(fork);
+  expect(lab.waiting?.branch).toBe(1);
+  await lab.close(lab.branches[0]!);
+  expect([lab.branches, lab.waiting]).toEqual([[fork], undefined]);
+});

@@ -21,7 +21,9 @@ const OWN_ADDRESS = '#lab';
 export interface Waiting {
   /** Its number, if it is a lesson. */
   lesson?: number;
-  open(): Promise<void>;
+  /** Its number, if no more than a branch is to be closed. */
+  branch?: number;
+  go(): Promise<void>;
 }
 
 export class LabSession extends Changing {
@@ -105,7 +107,7 @@ export class LabSession extends Changing {
   }
 
   async discard(): Promise<void> {
-    await this.waiting?.open();
+    await this.waiting?.go();
   }
 
   keep(): void {
@@ -131,6 +133,7 @@ export class LabSession extends Changing {
       branch.written = { at: branch.state.now, journal: await lab.journal() };
       // Meanwhile another world may have been opened, or the last place taken.
       if (!this.branches.includes(from) || this.branches.length >= BRANCHES_MAX) return await branch.close();
+      branch.isChangedByHand = from.isChangedByHand;
       branch.speed = from.speed;
       this.branches = [...this.branches, branch];
       this.#follow(branch);
@@ -141,9 +144,16 @@ export class LabSession extends Changing {
     }
   }
 
+  /** Asks first, if somebody's commands would go with it. */
+  async close(branch: Branch): Promise<void> {
+    if (branch.isChangedByHand) this.ask({ branch: branch.origin.number, go: () => this.drop(branch) });
+    else await this.drop(branch);
+  }
+
   async drop(branch: Branch): Promise<void> {
     const others = this.branches.filter(other => other !== branch);
     if (others.length === 0) return;
+    if (this.waiting?.branch !== undefined) this.waiting = undefined;
     this.branches = others;
     if (this.current === branch) this.show(others[0]!);
     else this.#store();
@@ -202,7 +212,7 @@ export class LabSession extends Changing {
       // Only here: what cannot be opened is worth no question, and commands can be given while a world opens.
       if (isWanted && (loss === 'agreed' || !this.holdsWork)) return this.#enter(work, branches);
       for (const branch of branches) void branch.close();
-      if (isWanted) this.ask({ open: () => this.replace(work.text, work.address) });
+      if (isWanted) this.ask({ go: () => this.replace(work.text, work.address) });
     } catch (error) {
       if (turn !== this.#turn) return;
       this.failure = failureOf(error);

@@ -59,7 +59,7 @@ export class Lessons extends Changing {
 
   /** Anew, if it is open. */
   async open(number: number): Promise<void> {
-    if (this.lab.holdsWork) this.lab.ask({ lesson: number, open: () => this.replace(number) });
+    if (this.lab.holdsWork) this.lab.ask({ lesson: number, go: () => this.replace(number) });
     else await this.replace(number);
   }
 

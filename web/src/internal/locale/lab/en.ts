@@ -117,6 +117,10 @@ export const labEn = {
   'branches.show': 'Show',
   'branches.back': 'Back to the original',
   'branches.close': 'Close',
+  'branches.close.words':
+    'Closing “{name}” discards it with your commands. To keep it, show it and save its journal or copy its link first.',
+  'branches.close.no': 'Keep the branch',
+  'branches.close.yes': 'Discard and close it',
   'branches.same': 'same as shown',
   'branches.differs': 'differs',
   'branches.elsewhere': 'at another moment',

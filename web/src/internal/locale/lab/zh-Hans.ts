@@ -111,6 +111,10 @@ export const labZhHans: Record<keyof typeof labEn, Message> = {
   'branches.show': '显示',
   'branches.back': '回到原始分支',
   'branches.close': '关闭',
+  'branches.close.words':
+    '关闭“{name}”后，这个分支和其中你执行的命令都会丢失。想保留它，请先显示该分支，再保存运行记录或复制链接。',
+  'branches.close.no': '保留分支',
+  'branches.close.yes': '放弃改动并关闭',
   'branches.same': '与当前显示的相同',
   'branches.differs': '不同',
   'branches.elsewhere': '在另一时刻',

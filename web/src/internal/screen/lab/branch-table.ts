@@ -101,14 +101,14 @@ export class BranchTable extends LabScreen {
           <button class="small" ?disabled=${isShown} @click=${() => this.lab.show(branch)}>
             ${isShown ? text('branches.shown') : text('branches.show')}
           </button>
-          <button class="small" @click=${() => this.lab.drop(branch)}>${text('branches.close')}</button>
+          <button class="small" @click=${() => this.lab.close(branch)}>${text('branches.close')}</button>
         </p>
       </td>
     </tr>`;
   }
 }
 
-function nameOf(branch: number): string {
+export function nameOf(branch: number): string {
   return branch === 0 ? text('branches.original') : text('branches.fork', { number: branch });
 }
 

@@ -1,4 +1,4 @@
-/** Before a lesson or another world throws away what somebody did in the Lab. */
+/** Before a lesson, another world or the closing of a branch throws away what somebody did in the Lab. */
 
 import { html } from 'lit';
 import type { Changing } from '../../changing.js';
@@ -49,6 +49,7 @@ export class DiscardQuestion extends Part {
 
   /** The focus would go with the buttons. */
   #leave(): void {
-    (this.getRootNode() as ShadowRoot).querySelector<HTMLElement>('#open-title')?.focus();
+    const near = this.lab.waiting?.branch === undefined ? '#open-title' : '#slider';
+    (this.getRootNode() as ShadowRoot).querySelector<HTMLElement>(near)?.focus();
   }
 }

@@ -1,10 +1,11 @@
 /** Which parts the Lab shows, and in which order a reader and the keyboard meet them. */
 
 import { html, nothing } from 'lit';
+import { keyed } from 'lit/directives/keyed.js';
 import type { LabSession } from '../../lab/session.js';
 import { text } from '../../locale.js';
 import { AboutPanel } from './about-panel.js';
-import { BranchTable } from './branch-table.js';
+import { BranchTable, nameOf } from './branch-table.js';
 import { BreakForm } from './break-form.js';
 import { BrokerTable } from './broker-table.js';
 import { CodeList } from './code-list.js';
@@ -54,10 +55,15 @@ export function labPage(lab: LabSession) {
 
 /** Above the world, not in its place: its journal can be saved before the answer, and a text that was typed stays. */
 function question(lab: LabSession) {
-  return html`<ottla-discard-question .lab=${lab} .asked=${asked(lab)}></ottla-discard-question>`;
+  // Each question takes the focus, also in the place of another.
+  return keyed(lab.waiting, html`<ottla-discard-question .lab=${lab} .asked=${asked(lab)}></ottla-discard-question>`);
 }
 
-function asked({ current }: LabSession): DiscardQuestion['asked'] {
+function asked({ current, waiting }: LabSession): DiscardQuestion['asked'] {
+  if (waiting?.branch !== undefined) {
+    const words = text('branches.close.words', { name: nameOf(waiting.branch) });
+    return { words, no: text('branches.close.no'), yes: text('branches.close.yes') };
+  }
   if (!current) return { words: text('discard.kept.words'), no: text('discard.kept.no'), yes: text('discard.yes') };
   return { words: text('discard.words'), no: text('discard.no'), yes: text('discard.yes') };
 }
