@@ -215,6 +215,7 @@ test('a lesson that is asked for again while it opens is taken in the newest wor
   );
   await tab.click('.place a');
   await tab.click('.lessons a');
+  await tab.click('#lesson-again');
   await tab.until('one world on its way', 'return held.length === 1');
   await tab.look('history.back()');
   await tab.until('the list', `return location.hash === '#lessons'`);
@@ -257,6 +258,24 @@ test('from a damaged link one step leads back to the lessons', async () => {
   expect(await tab.look('return location.hash')).toBe('#s=1.broken');
   await tab.look('history.back()');
   await tab.has('.lessons');
+});
+
+test('a lesson goes on after a look at the list, as long as its world is open', async () => {
+  await tab.open(`${site.origin}/#lessons`);
+  await tab.click('.lessons a');
+  await tab.click('#lesson-do:not(:disabled)');
+  await tab.has('.steps > [data-done]');
+  await tab.look('history.back()');
+  await tab.has('.lessons');
+  await tab.look('history.forward()');
+  await tab.has('#lesson-do:not(:disabled)');
+  expect(await done()).toBe(1);
+  await tab.click('.place a');
+  await tab.look('location.hash = of', await writeLink('ottla 1\nseed 7\n'));
+  await tab.has('.about', 'Seed 7');
+  await tab.look(`location.hash = '#lesson/1'`);
+  await tab.has('#lesson-do:not(:disabled)');
+  expect(await done()).toBe(0);
 });
 
 test('time stands still behind the list', async () => {

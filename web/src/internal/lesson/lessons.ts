@@ -22,6 +22,8 @@ export class Lessons extends Changing {
 
   /** Of the one that is open, or on its way. */
   #number: number | undefined;
+  /** The one that was begun last. Behind the list it still follows its world, so that it can go on. */
+  #last: Course | undefined;
 
   constructor(readonly lab: LabSession) {
     super();
@@ -48,11 +50,11 @@ export class Lessons extends Changing {
   async openAddress(hash: string): Promise<void> {
     const number = Number(ADDRESS.exec(hash)?.[1]);
     if (!LESSONS[number - 1]) return this.leave();
+    const course = this.course ?? (this.#last?.isFinished ? undefined : this.#last);
     // Somebody may have opened another world in the Lab meanwhile.
-    const { branch } = this.course ?? {};
-    if (number !== this.#number || !branch || !this.lab.branches.includes(branch)) return this.open(number);
-    this.lab.keep();
-    if (this.lab.current !== branch) this.lab.show(branch);
+    if (course?.number !== number || !this.lab.branches.includes(course.branch)) return this.open(number);
+    this.#show(number, course);
+    if (this.lab.current !== course.branch) this.lab.show(course.branch);
     // Or be about to: that is called off.
     await this.lab.openAddress(this.lab.address);
   }
@@ -67,14 +69,16 @@ export class Lessons extends Changing {
   async replace(number: number): Promise<void> {
     const lesson = LESSONS[number - 1];
     if (!lesson) return;
-    this.#leave(number);
+    this.#last?.close();
+    this.#last = undefined;
+    this.#show(number);
     const before = this.lab.current;
     await this.lab.replace(lesson.world);
     const { current: branch, text } = this.lab;
     // Called off, or failed: the world that is still there may have the same text, from when the lesson was last taken.
     if (branch === before) return;
     if (!branch || text !== lesson.world || this.#number !== number || this.course) return;
-    this.course = new Course(lesson, number, branch, () => finishLesson(number));
+    this.course = this.#last = new Course(lesson, number, branch, () => finishLesson(number));
     this.changed();
     await this.course.begin();
   }
@@ -83,17 +87,16 @@ export class Lessons extends Changing {
   leave(): void {
     // The list has nothing to stop time with.
     void this.lab.current?.pause();
-    this.#leave(undefined);
+    this.#show(undefined);
   }
 
   shown() {
     return lessonPage(this);
   }
 
-  #leave(next: number | undefined): void {
-    this.course?.close();
-    this.course = undefined;
-    this.#number = next;
+  #show(number: number | undefined, course?: Course): void {
+    this.course = course;
+    this.#number = number;
     this.lab.keep();
     this.changed();
   }
