@@ -137,6 +137,26 @@ test('a step whose commands were cut off, or came to nothing in its time, gives 
   await branch.close();
 });
 
+test.each([
+  [0.5, 0],
+  [2, 0],
+  [3.05, 1],
+  [20, 4],
+])('a command at %d s leaves %d steps done, and the others can be done again', async (seconds, left) => {
+  const course = await courseOf('log');
+  const { lesson, branch } = course;
+  await course.begin();
+  course.choose(lesson.question.right);
+  for (const _ of lesson.steps) await course.do();
+  await branch.seek(seconds * 1_000_000);
+  await branch.command('heal');
+  expect([course.done, course.proof.length > 0]).toEqual([left, left > lesson.question.before]);
+  for (const _ of lesson.steps.slice(left)) await course.do();
+  expect([course.isFinished, course.proof.length > 0]).toEqual([true, true]);
+  expect((await branch.journal()).match(/- tea/g)).toHaveLength(1);
+  await branch.close();
+});
+
 test('a lesson whose world is closed while it gets ready, or in a step, has nothing to complain of', async () => {
   const early = await courseOf('log');
   await Promise.all([early.begin(), early.branch.close()]);

@@ -2,7 +2,8 @@
  * One lesson under way: which steps the world has come through, and what was foretold.
  *
  * A step is done when the engine shows it, whoever brought it about: by its button, by another part of the Lab, or by time.
- * What is done stays done when time is turned back, and the next step goes on from where that ended.
+ * What is done stays done when time is turned back, and the next step goes on from where that ended. Only a command in the
+ * past takes steps back: those whose end it cuts off.
  */
 
 import { Changing } from '../changing.js';
@@ -21,8 +22,6 @@ const BEAT = SECOND / 10;
 const EVENTS = 1_000;
 
 export class Course extends Changing {
-  /** So many steps are done. */
-  done = 0;
   /** What was foretold. */
   chosen: string | undefined;
   /** What happened that answers the question; nothing before its step is done. */
@@ -34,10 +33,10 @@ export class Course extends Changing {
   traced: readonly LabEvent[] = [];
   isBusy = true;
 
-  /** Of the last event before the step that is next. */
-  #since = -1;
-  /** The moment at which the step that is next begins. */
-  #from = 0;
+  /** Of each step that is done: its last moment, and the number of its last event. */
+  #ends: { at: number; event: number }[] = [];
+  /** The newest that was heard of. */
+  #command: Branch['given'][number] | undefined;
   #lookedAt = -1;
   #isLooking = false;
   readonly #unwatch: () => void;
@@ -50,6 +49,11 @@ export class Course extends Changing {
   ) {
     super();
     this.#unwatch = branch.watch(() => void this.#onMoved());
+  }
+
+  /** So many steps are done. */
+  get done(): number {
+    return this.#ends.length;
   }
 
   /** The one that is to be done next. */
@@ -74,9 +78,7 @@ export class Course extends Changing {
   async begin(): Promise<void> {
     await this.branch.seek(this.lesson.from * SECOND);
     if (this.branch.isClosed) return;
-    const seen = await this.#see();
-    this.#since = seen.events.at(-1)?.number ?? -1;
-    this.#from = this.lesson.from * SECOND;
+    await this.#see();
     this.isBusy = false;
     this.changed();
   }
@@ -122,6 +124,16 @@ export class Course extends Changing {
     this.#unwatch();
   }
 
+  /** The moment at which the step that is next begins. */
+  get #from(): number {
+    return this.#ends.at(-1)?.at ?? this.lesson.from * SECOND;
+  }
+
+  /** Of the last event of the steps that are done. */
+  get #since(): number {
+    return this.#ends.at(-1)?.event ?? -1;
+  }
+
   /**
    * When the commands of a step were given that was stopped midway: only the rest of its time is to pass. One that has had all
    * its time and is not done is tried anew, or there would be no way on.
@@ -132,7 +144,17 @@ export class Course extends Changing {
     return at !== undefined && state.now < at + lengthOf(step) ? at : undefined;
   }
 
+  #takeBackWhatIsCutOff(): void {
+    const command = this.branch.given.at(-1);
+    if (!command || command === this.#command) return;
+    this.#command = command;
+    this.#ends = this.#ends.filter(({ at }) => at < command.at);
+    if (!this.isAnswered) this.proof = [];
+    this.changed();
+  }
+
   async #onMoved(): Promise<void> {
+    this.#takeBackWhatIsCutOff();
     if (this.#isLooking || this.isBusy || this.branch.state.step === this.#lookedAt) return;
     await this.#judge();
   }
@@ -153,9 +175,7 @@ export class Course extends Changing {
   #finish(seen: Seen): void {
     const { question } = this.lesson;
     if (this.done === question.before) this.proof = question.shows(seen);
-    this.done++;
-    this.#from = seen.state.now;
-    this.#since = seen.events.at(-1)?.number ?? this.#since;
+    this.#ends.push({ at: seen.state.now, event: seen.events.at(-1)?.number ?? this.#since });
     if (this.isFinished) this.onFinished();
   }
 
@@ -176,7 +196,8 @@ export class Course extends Changing {
     return new Seen(
       state,
       logs,
-      events.filter(({ number }) => number > this.#since),
+      // The beginning is told by its moment: a command before it gives its events other numbers.
+      events.filter(({ at, number }) => at > this.lesson.from * SECOND && number > this.#since),
     );
   }
 }
