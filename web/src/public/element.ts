@@ -153,8 +153,10 @@ export class OttlaPlayground extends LitElement {
       this.requestUpdate();
     }
     const isWanted = () => this.#home === home;
-    if (home === 'lab') await this.#lab.session.openAddress(hash);
-    else await this.#lab.openLessons(hash, () => this.#onLabChanged(), isWanted);
+    if (home === 'lessons') return this.#lab.openLessons(hash, () => this.#onLabChanged(), isWanted);
+    await this.#lab.session.openAddress(hash);
+    // A world stays open there, and a reload is to find it. No step: Back would never get past it.
+    if (hash === '#lab' && this.address !== hash && isWanted() && this.#following === 1) this.#tellAddress(false);
   }
 
   #onSessionChanged(): void {

@@ -71,6 +71,16 @@ describe('the two homes', () => {
     await tab.has('.lessons');
   });
 
+  test('back at the empty Lab, the address is that of the world that stays, and one more step leaves', async () => {
+    await tab.open(`${site.origin}/#lessons`);
+    await tab.has('.lessons');
+    await openSeed('7');
+    await tab.look(`await new Promise(back => (addEventListener('hashchange', back), history.back()))`);
+    await tab.until('its address', `return location.hash.startsWith('#s=')`);
+    await tab.look('history.back()');
+    await tab.has('.lessons');
+  });
+
   test('the lessons have their own title, and do not tell what the Lab refused', async () => {
     await openLab('#s=1.AAAA');
     await tab.has('#open-failure');
