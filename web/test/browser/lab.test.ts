@@ -481,3 +481,13 @@ async function downloaded(name: string): Promise<string> {
   }
   return join(site.browser.downloads, name);
 }
+
+test('what the world did is listed though the others have done much since', async () => {
+  await openSeed('42');
+  await tab.fill('[name=goto]', '12');
+  await tab.driver.press('Enter');
+  await at('12.000000 s');
+  await tab.has('.happened:not(:has([data-who=world]))');
+  await tab.click('label:has([name=events-who][value=world])');
+  await tab.has('.happened [data-name=fault]');
+});

@@ -48,6 +48,8 @@ export interface Written {
 
 export class Branch extends Changing {
   events: LabEvent[] = [];
+  /** The world's own, which are few and soon pushed out of `events`. */
+  worldEvents: LabEvent[] = [];
   /** Newest last. */
   faults: LabEvent[] = [];
   /** The newest records of the metadata log, as `spokesman` has it. */
@@ -300,14 +302,15 @@ export class Branch extends Changing {
   async #look(): Promise<void> {
     this.#lookedAt = performance.now();
     const speaks = spokesman(this.state.brokers);
-    const [events, faults, metadata] = await Promise.all([
+    const [events, worldEvents, metadata] = await Promise.all([
       this.lab.events(EVENTS_SHOWN),
-      this.lab.events(FAULTS_MARKED, 'world'),
+      this.lab.events(EVENTS_SHOWN, 'world'),
       speaks ? this.lab.metadata(speaks.id) : [],
     ]);
     this.metadata = metadata;
     this.events = events;
-    this.faults = faults.filter(({ name }) => name === 'fault');
+    this.worldEvents = worldEvents;
+    this.faults = worldEvents.filter(({ name }) => name === 'fault').slice(-FAULTS_MARKED);
     this.changed();
   }
 }

@@ -22,7 +22,7 @@ export class EventList extends LabScreen {
     if (!branch) return nothing;
     const shown = this.#shown();
     const count = shown.length;
-    const of = branch.events.length;
+    const of = this.#events.length;
     return html`
       <section class="card happenings" aria-labelledby="events-title">
         <header class="card-bar">
@@ -43,7 +43,7 @@ export class EventList extends LabScreen {
             </select>
           </label>
         </div>
-        ${count > 0 ? this.#list(shown) : html`<p class="empty">${text(of > 0 ? 'events.none' : 'events.empty')}</p>`}
+        ${count > 0 ? this.#list(shown) : html`<p class="empty">${text(branch.events.length > 0 ? 'events.none' : 'events.empty')}</p>`}
       </section>
     `;
   }
@@ -91,11 +91,15 @@ export class EventList extends LabScreen {
     </ul>`;
   }
 
+  get #events(): LabEvent[] {
+    return this.#who === 'world' ? this.branch!.worldEvents : this.branch!.events;
+  }
+
   #shown(): LabEvent[] {
     const names: readonly string[] | undefined = this.#kind === 'all' ? undefined : KINDS[this.#kind];
-    return this.branch!.events.filter(
-      ({ who, name }) => (this.#who === 'all' || who === this.#who) && (names?.includes(name) ?? true),
-    ).reverse();
+    return this.#events
+      .filter(({ who, name }) => (this.#who === 'all' || who === this.#who) && (names?.includes(name) ?? true))
+      .reverse();
   }
 
   #narrow(who: (typeof WHO)[number]): void {
