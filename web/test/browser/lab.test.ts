@@ -491,3 +491,20 @@ test('what the world did is listed though the others have done much since', asyn
   await tab.click('label:has([name=events-who][value=world])');
   await tab.has('.happened [data-name=fault]');
 });
+
+test('a text that is being changed is not written over, until another world is to be changed', async () => {
+  const edit = async () => {
+    await tab.click('.about details button');
+    return tab.look(`return root.querySelector('#writing textarea').value`);
+  };
+  await openSeed('1');
+  expect(await edit()).toBe('ottla 1\nseed 1\n');
+  await tab.fill('#writing textarea', 'ottla 1\nseed 2\n');
+  expect(await edit()).toBe('ottla 1\nseed 2\n');
+  await tab.click('#writing button');
+  await tab.has('.lab-state', 'Seed 2');
+  await tab.fill('#writing textarea', 'ottla 1\nseed 3\n');
+  expect(await edit()).toBe('ottla 1\nseed 3\n');
+  await openSeed('4');
+  expect(await edit()).toBe('ottla 1\nseed 4\n');
+});

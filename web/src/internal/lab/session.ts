@@ -33,8 +33,10 @@ export class LabSession extends Changing {
   current: Branch | undefined;
   /** What was opened. */
   text: string | undefined;
-  /** What was being written when the Lab was left. */
+  /** What was being written when it was opened, or the Lab was left. */
   draft: string | undefined;
+  /** The text that it began as. */
+  draftOf: string | undefined;
   /** The hash that leads back here. */
   address = OWN_ADDRESS;
   /** Neither the address nor the tab holds all that is open. */
@@ -228,6 +230,7 @@ export class LabSession extends Changing {
   #enter({ text, address, shown }: Work, branches: Branch[]): void {
     for (const old of this.branches) void old.close();
     this.#kept = undefined;
+    if (text === this.draft) this.draftOf = text;
     this.text = text;
     this.address = address;
     this.branches = branches;

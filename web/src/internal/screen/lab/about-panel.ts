@@ -103,7 +103,9 @@ export class AboutPanel extends LabScreen {
     const field = writing?.querySelector('textarea');
     if (!writing || !field) return;
     writing.open = true;
-    field.value = this.lab.text ?? '';
+    // Who is changing this text already is only led back to it.
+    if (this.lab.draftOf !== this.lab.text || !field.value.trim()) field.value = this.lab.text ?? '';
+    this.lab.draftOf = this.lab.text;
     field.focus();
   };
 }

@@ -105,7 +105,8 @@ export class OpenForm extends LabScreen {
 
   #onText = (event: SubmitEvent) => {
     event.preventDefault();
-    void this.lab.openText(String(new FormData(event.target as HTMLFormElement).get('text')));
+    this.lab.draft = this.querySelector('textarea')!.value;
+    void this.lab.openText(this.lab.draft);
   };
 
   #pick = () => this.querySelector<HTMLInputElement>('#lab-file')?.click();
