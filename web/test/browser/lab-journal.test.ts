@@ -14,6 +14,8 @@ let lab: LabSession;
 let branch: Branch;
 
 beforeEach(async () => {
+  // Newer Nodes have one.
+  globalThis.sessionStorage?.clear();
   lab = new LabSession(door);
   await lab.openText('ottla 1\nseed 7\nfaults none\n');
   branch = lab.current!;

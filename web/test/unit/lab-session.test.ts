@@ -1,4 +1,4 @@
-import { afterEach, describe, expect, test, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { LabSession } from '../../src/internal/lab/session.js';
 import { BRANCHES_MAX } from '../../src/internal/lab/work.js';
 import { FILE_BYTES_MAX, LINK_BYTES_MAX, readLink, writeLink } from '../../src/internal/link.js';
@@ -173,6 +173,8 @@ test('the link is to what happened, and opens as that', async () => {
   await lab.current!.seek(5 * SECOND);
   await lab.current!.command('kill 1 for 2s');
   const link = (await lab.link())!;
+  // In another tab.
+  storage();
   const { lab: other } = session();
   await other.openAddress(link);
   await other.current!.runToEnd();
@@ -225,16 +227,17 @@ async function reloaded(hash = '#lab'): Promise<LabSession> {
   return lab;
 }
 
+// Newer Nodes have one of their own, which would go from test to test.
+beforeEach(() => storage());
 afterEach(() => vi.unstubAllGlobals());
 
 describe('a text that no link holds', () => {
   const LARGE = TEXT + '#'.repeat(LINK_BYTES_MAX);
 
   test('is there after a reload, until another is opened', async () => {
-    storage();
     await session().lab.openText(LARGE);
     const lab = await reloaded();
-    expect([lab.text === LARGE, lab.address, lab.isLostOnReload]).toEqual([true, '#lab', false]);
+    expect([lab.text === LARGE, lab.address, lab.lostOnReload]).toEqual([true, '#lab', 'nothing']);
     const { current } = lab;
     await lab.openAddress('#lab');
     expect(lab.current).toBe(current);
@@ -246,12 +249,21 @@ describe('a text that no link holds', () => {
     storage(LARGE.length + 500);
     const { lab } = session();
     await lab.openText(LARGE);
-    expect(lab.isLostOnReload).toBe(false);
+    expect(lab.lostOnReload).toBe('nothing');
     await lab.openText(LARGE + '#'.repeat(501));
-    expect(lab.isLostOnReload).toBe(true);
+    expect(lab.lostOnReload).toBe('all');
     expect((await reloaded()).current).toBeUndefined();
     await lab.openSeed('1');
-    expect(lab.isLostOnReload).toBe(false);
+    expect(lab.lostOnReload).toBe('nothing');
+  });
+
+  test('is kept by itself where there is no room for its forks', async () => {
+    storage(LARGE.length + 200);
+    const { lab } = session();
+    await lab.openText(LARGE);
+    await lab.fork();
+    await lab.fork();
+    expect([lab.lostOnReload, (await reloaded()).text === LARGE]).toEqual(['work', true]);
   });
 
   test('opens without any storage, too', async () => {
@@ -259,7 +271,7 @@ describe('a text that no link holds', () => {
     const lab = await reloaded();
     expect(lab.failure).toBeUndefined();
     await lab.openText(LARGE);
-    expect([lab.current?.state.seed, lab.isLostOnReload]).toEqual(['7', true]);
+    expect([lab.current?.state.seed, lab.lostOnReload]).toEqual(['7', 'all']);
   });
 });
 
@@ -307,7 +319,7 @@ describe('commands and forks', () => {
   });
 
   test('are said to be lost where the browser has no room', async () => {
-    expect((await worked(10)).isLostOnReload).toBe(true);
+    expect((await worked(10)).lostOnReload).toBe('work');
   });
 
   const BRANCH = { origin: { number: 0 }, isChangedByHand: true };

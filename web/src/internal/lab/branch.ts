@@ -62,7 +62,7 @@ export class Branch extends Changing {
   given: { at: number; lines: string }[] = [];
   /** Somebody gave a command here, which no address holds. */
   isChangedByHand = false;
-  /** At its last command, or where it was forked: neither leaves a future, so nothing is missing. */
+  /** At its last command, or where it was forked: whatever comes later is in its script. */
   written: Written | undefined;
   failure: Failure | undefined;
   isClosed = false;

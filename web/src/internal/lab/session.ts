@@ -39,8 +39,8 @@ export class LabSession extends Changing {
   draftOf: string | undefined;
   /** The hash that leads back here. */
   address = OWN_ADDRESS;
-  /** Neither the address nor the tab holds all that is open. */
-  isLostOnReload = false;
+  /** What neither the address nor the tab holds. */
+  lostOnReload: 'nothing' | 'work' | 'all' = 'nothing';
   isOpening = false;
   failure: Failure | undefined;
   /** For an answer: `discard` or `keep`. */
@@ -266,7 +266,11 @@ export class LabSession extends Changing {
   }
 
   #store(): void {
-    this.isLostOnReload = !keepWork(this.holdsWork || this.address === OWN_ADDRESS ? this.#work : undefined);
+    const { text = '', address } = this;
+    const isLinked = address !== OWN_ADDRESS;
+    if (keepWork(this.holdsWork || !isLinked ? this.#work : undefined)) this.lostOnReload = 'nothing';
+    // Each journal has the text once more.
+    else this.lostOnReload = isLinked || keepWork(untouched(text, address)) ? 'work' : 'all';
     this.changed();
   }
 }

@@ -1,7 +1,7 @@
 /** Small pieces that many parts show the same way. */
 
 import { html, nothing, type TemplateResult } from 'lit';
-import { text, textIfKnown } from '../locale.js';
+import { language, text, textIfKnown } from '../locale.js';
 import type { Failure } from '../failure.js';
 import type { Unconfirmed } from '../notices.js';
 import { contentParts, textParts, type TextPart } from '../visible.js';
@@ -25,9 +25,12 @@ export function content(bytes: Uint8Array | null, lengthMax: number): TemplateRe
 /** An error: first the broker's own sentence, which knows the case, then what such errors mean, and the code as Kafka spells it. */
 export function failureWords({ code, detail }: Failure): TemplateResult {
   const words = textIfKnown(`error.${code}`) ?? (detail ? undefined : text('error.other'));
-  return html`${detail ? html`<span lang="en">${shownText(sentence(detail), 400)}</span> ` : nothing}${
-    words ? html`<span>${words}</span> ` : nothing
-  }<code>${code}</code>`;
+  const parts = [
+    detail ? html`<span lang="en">${shownText(sentence(detail), 400)}</span> ` : nothing,
+    words ? html`<span>${words}</span> ` : nothing,
+  ];
+  // What the reader can read comes first.
+  return html`${language() === 'en' ? parts : parts.reverse()}<code>${code}</code>`;
 }
 
 /** In the place of a part of the page that its host has not sent yet. Some never do. */

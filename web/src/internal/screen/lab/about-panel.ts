@@ -22,7 +22,7 @@ export class AboutPanel extends LabScreen {
     if (!branch) return nothing;
     const { state } = branch;
     const script = this.lab.text ?? '';
-    const unkept = this.lab.holdsWork ? 'about.unkept.work' : 'about.unkept';
+    const unkept = this.lab.lostOnReload === 'work' ? 'about.unkept.work' : 'about.unkept';
     const isFull = this.lab.branches.length >= BRANCHES_MAX;
     return html`
       <section class="card about" aria-labelledby="about-title">
@@ -35,7 +35,7 @@ export class AboutPanel extends LabScreen {
           </p>
         </header>
         ${isFull ? html`<p class="quiet-words">${text('about.fork.full', { count: BRANCHES_MAX })}</p>` : nothing}
-        ${this.lab.isLostOnReload ? html`<p class="banner" role="note">${text(unkept, { save: text('about.save') })}</p>` : nothing}
+        ${this.lab.lostOnReload !== 'nothing' ? html`<p class="banner" role="note">${text(unkept, { save: text('about.save') })}</p>` : nothing}
         ${this.#notes(branch)}
         <dl class="facts">
           ${fact(text('about.build'), html`<code>${shownText(state.build, 60)}</code>`)}
@@ -106,6 +106,7 @@ export class AboutPanel extends LabScreen {
     // Who is changing this text already is only led back to it.
     if (this.lab.draftOf !== this.lab.text || !field.value.trim()) field.value = this.lab.text ?? '';
     this.lab.draftOf = this.lab.text;
+    this.lab.draft = field.value;
     field.focus();
   };
 }
