@@ -56,12 +56,12 @@ impl State {
     ) -> Result<(), ClientError> {
         match purpose {
             Purpose::Handshake | Purpose::Abandoned => {}
-            Purpose::Call(id) => return self.on_call_answer(turn, id, answer),
+            Purpose::Call(id) => return self.on_call_answer(turn, connection, id, answer),
             Purpose::Produce(request) => {
                 return self.producer.on_answer(turn, &mut self.metadata, request, answer);
             }
             Purpose::Metadata => match unless_bad(self.metadata.on_answer(turn, answer))? {
-                Ok(()) => self.drop_unknown_links(turn),
+                Ok(()) => self.on_informed(turn, connection),
                 Err(why) => {
                     self.links.trouble = Some(why);
                     self.metadata.on_lost(turn);
@@ -78,14 +78,20 @@ impl State {
         Ok(())
     }
 
-    fn on_call_answer(&mut self, turn: &mut Turn<'_>, id: CallId, answer: &Answer) -> Result<(), ClientError> {
+    fn on_call_answer(
+        &mut self,
+        turn: &mut Turn<'_>,
+        connection: ConnectionId,
+        id: CallId,
+        answer: &Answer,
+    ) -> Result<(), ClientError> {
         let Some(call) = self.calls.get_mut(id) else { return Ok(()) };
         let place = call.sent.take().map(|(_, place)| place).unwrap_or_default();
         match unless_bad(call.question.read(answer, &place))? {
             Ok(reply) => {
                 if let Reply::Metadata(told) = &reply {
                     self.metadata.learn(told);
-                    self.drop_unknown_links(turn);
+                    self.on_informed(turn, connection);
                 }
                 self.finish(turn, id, Ok(reply));
             }
@@ -134,8 +140,9 @@ impl State {
         self.producer.expire(turn, self.links.trouble.as_ref());
     }
 
-    /// Brokers that moved or left are not talked to any more.
-    fn drop_unknown_links(&mut self, turn: &mut Turn<'_>) {
+    /// Metadata was answered. Brokers that moved or left are not talked to any more.
+    fn on_informed(&mut self, turn: &mut Turn<'_>, connection: ConnectionId) {
+        self.links.on_informed(turn.now.monotonic, connection);
         let known: SortedSet<Address> = self.metadata.addresses().chain(&turn.options.bootstrap).cloned().collect();
         let lost = self.links.retain(turn, &known);
         self.on_lost(turn, lost);

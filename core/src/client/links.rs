@@ -29,6 +29,9 @@ pub(super) enum Lane {
 const HELPLESS: Duration = Duration::from_secs(10);
 /// For how long a connection to another is waited for in the place of a silent one. That may never answer either.
 const ANOTHER: Duration = Duration::from_millis(250);
+/// For how long one broker alone tells who leads. Cut off from the others, it answers at once and names itself for ever; they do not
+/// name it at all. The Java client gets away from it by chance (`leastLoadedNode`).
+const BELIEVED: Duration = Duration::from_secs(30);
 
 /// Requests that a connection has under way, but for the producer's.
 const IN_FLIGHT_MAX: u32 = 5;
@@ -67,6 +70,8 @@ pub(super) struct Links {
     helpless: SortedMap<Address, Helpless>,
     /// Until when the one is waited for that was last dialled in their place.
     another_by: Instant,
+    /// Who has answered Metadata last, and from when on another is to be asked.
+    informant: Option<(Address, Instant)>,
     next_dial: u64,
     /// Addresses that failed and are not taken yet.
     failed: Vec<Address>,
@@ -95,10 +100,14 @@ impl Links {
         let now = turn.now.monotonic;
         self.helpless.retain(|_, helpless| helpless.until > now);
         let routes = || addresses.iter().map(|address| (address.clone(), lane));
+        let believed_too_long = |address: &Address| {
+            (self.believed_too_long(now) == Some(address)).then_some(Helpless { until: now, is_silent: true })
+        };
         let rank = |route: &Route| match self.links.get(route)? {
-            Link::Open(connection) if connection.is_ready() => {
-                Some((self.helpless.get(&route.0).copied(), connection.in_flight()))
-            }
+            Link::Open(connection) if connection.is_ready() => Some((
+                self.helpless.get(&route.0).copied().or_else(|| believed_too_long(&route.0)),
+                connection.in_flight(),
+            )),
             _ => None,
         };
         let best = routes().filter_map(|route| rank(&route).map(|rank| (rank, route))).min_by_key(|(rank, _)| *rank);
@@ -110,7 +119,9 @@ impl Links {
                 self.dial(turn, other);
                 self.another_by = now + ANOTHER;
             }
-            let is_coming = |other: Route| self.links.contains_key(&other) && !self.helpless.contains_key(&other.0);
+            let is_coming = |other: Route| {
+                other != route && self.links.contains_key(&other) && !self.helpless.contains_key(&other.0)
+            };
             if helpless.is_some_and(|helpless| helpless.is_silent) && now < self.another_by && routes().any(is_coming) {
                 turn.wake_at(self.another_by);
                 return None;
@@ -188,6 +199,20 @@ impl Links {
         }
     }
 
+    /// The broker has answered Metadata. If it was believed too long there was no other, and it has its time anew.
+    pub fn on_informed(&mut self, now: Instant, connection: ConnectionId) {
+        if let Some((address, _)) = self.routes.get(&connection)
+            && self.informant.as_ref().is_none_or(|(last, until)| last != address || *until <= now)
+        {
+            self.informant = Some((address.clone(), now + BELIEVED));
+        }
+    }
+
+    /// Who alone has told of the cluster for too long. It is passed over as a silent one is.
+    pub fn believed_too_long(&self, now: Instant) -> Option<&Address> {
+        self.informant.as_ref().filter(|(_, until)| *until <= now).map(|(address, _)| address)
+    }
+
     /// The broker answered that it cannot do now what any broker can.
     pub fn on_helpless(&mut self, turn: &Turn<'_>, connection: ConnectionId) {
         if let Some((address, _)) = self.routes.get(&connection) {
@@ -219,10 +244,16 @@ impl Links {
         let Some(Link::Open(open)) = self.links.get_mut(&route) else { return };
         open.abandon(call);
         if matches!(route.1, Lane::Fetch(_)) && open.in_flight() == 1 {
-            self.routes.remove(&connection);
-            self.links.remove(&route);
-            turn.effects.push(Effect::Close { connection });
+            self.hang_up(turn, &route);
         }
+    }
+
+    /// Without holding it against the broker. Whom the answers that will not come were for.
+    fn hang_up(&mut self, turn: &mut Turn<'_>, route: &Route) -> Vec<Purpose> {
+        let Some(Link::Open(connection)) = self.links.remove(route) else { return Vec::new() };
+        self.routes.remove(&connection.id());
+        turn.effects.push(Effect::Close { connection: connection.id() });
+        connection.into_purposes()
     }
 
     /// Ends what is overdue: dials, and connections whose answers are.
@@ -236,6 +267,11 @@ impl Links {
             match self.links.get(&route) {
                 Some(Link::Open(connection)) => {
                     let id = connection.id();
+                    // It may be as dead, and the next JoinGroup would wait on it for a whole rebalance's time.
+                    let of_group = (route.0.clone(), Lane::Group);
+                    if self.links.get(&of_group).is_some_and(|link| link.deadline().is_none()) {
+                        self.hang_up(turn, &of_group);
+                    }
                     self.helpless.insert(route.0, Helpless { until: now + HELPLESS, is_silent: true });
                     lost.extend(self.close(turn, id, ClientError::Disconnected));
                 }
@@ -253,20 +289,13 @@ impl Links {
         self.rests.retain(|address, _| addresses.contains(address));
         self.helpless.retain(|address, _| addresses.contains(address));
         let gone: Vec<Route> = self.links.keys().filter(|(address, _)| !addresses.contains(address)).cloned().collect();
-        let mut lost = Vec::new();
-        for route in gone {
-            if let Some(Link::Open(connection)) = self.links.remove(&route) {
-                self.routes.remove(&connection.id());
-                turn.effects.push(Effect::Close { connection: connection.id() });
-                lost.extend(connection.into_purposes());
-            }
-        }
-        lost
+        gone.iter().flat_map(|route| self.hang_up(turn, route)).collect()
     }
 
     fn rest(&mut self, turn: &mut Turn<'_>, address: Address, why: ClientError) {
         let failures = self.rests.get(&address).map_or(0, |rest| rest.failures).saturating_add(1);
         let until = turn.reconnect_at(failures);
+        self.informant.take_if(|(informant, _)| *informant == address);
         self.failed.push(address.clone());
         self.rests.insert(address, Rest { failures, until });
         self.trouble = Some(why);

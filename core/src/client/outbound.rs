@@ -54,7 +54,10 @@ impl State {
     /// Anyone who may be asked what any broker knows: those that are known, and those to begin with.
     fn addresses(&self, turn: &Turn<'_>) -> Vec<Address> {
         let mut addresses: Vec<Address> = self.metadata.addresses().cloned().collect();
-        for address in &turn.options.bootstrap {
+        // A second opinion is not to come from one that the cluster has left out.
+        let is_second =
+            self.links.believed_too_long(turn.now.monotonic).is_some_and(|address| addresses.contains(address));
+        for address in turn.options.bootstrap.iter().filter(|_| !is_second) {
             if !addresses.contains(address) {
                 addresses.push(address.clone());
             }

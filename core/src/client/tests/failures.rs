@@ -2,12 +2,14 @@
 
 use std::time::Duration;
 
+use kafka_wire::SyncGroupResponse;
+
 use super::{questions::*, stage::*};
 use crate::{
     client::{ClientAnswer, ClientCall, ClientError, ClientOptions, Question, question::FetchFrom},
     effect::{Effect, Input, Listener},
     error::ErrorCode,
-    ids::{ConnectionId, DialId, IoId},
+    ids::{BrokerId, ConnectionId, DialId, IoId},
     machine::Machine,
     wire::Api,
 };
@@ -232,4 +234,20 @@ fn what_is_damaged_in_a_log_is_not_asked_for_again() {
     let mut stage = Stage::new(Script::default());
     stage.script.next(Api::Fetch, Reaction::Error(ErrorCode::CorruptMessage));
     assert_eq!(stage.answer_to(Question::Fetch(FetchFrom::new("t", 0, 0))), Err(ErrorCode::CorruptMessage.into()));
+}
+
+#[test]
+fn the_connection_for_rebalances_goes_with_another_that_has_fallen_silent() {
+    let mut stage = Stage::new(Script::default());
+    let sync = |stage: &mut Stage| {
+        stage.script.next(Api::SyncGroup, Reaction::Body(encoded(&SyncGroupResponse::default(), 5)));
+        let (member, syncing) = Default::default();
+        assert!(stage.answer_to(Question::SyncGroup { coordinator: BrokerId(1), member, syncing }).is_ok());
+        stage.script.heard_of(Api::SyncGroup).last().expect("it was asked").connection
+    };
+    let first = sync(&mut stage);
+    assert_eq!(sync(&mut stage), first);
+    stage.script.next(Api::DescribeCluster, Reaction::Silence);
+    assert!(stage.answer_to(Question::DescribeCluster).is_ok());
+    assert_ne!(sync(&mut stage), first);
 }

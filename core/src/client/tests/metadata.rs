@@ -192,3 +192,12 @@ fn a_broker_that_is_doubted_is_asked_only_for_what_it_leads_while_there_is_anoth
     assert_eq!(ports_while_doubting(&[1]), [2, 2, 1]);
     assert_eq!(ports_while_doubting(&[1, 2]), [1, 1, 1]);
 }
+
+#[test]
+fn no_second_opinion_is_asked_of_a_broker_that_the_cluster_leaves_out() {
+    let mut stage = Stage::with_options(Script::default(), ClientOptions::new(vec![address(1), address(2)]));
+    assert!(stage.answer_to(asked(false)).is_ok());
+    stage.pass(Duration::from_secs(60));
+    assert!(stage.answer_to(asked(false)).is_ok());
+    assert_eq!(stage.dials, [address(1)]);
+}
