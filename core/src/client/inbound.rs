@@ -142,7 +142,7 @@ impl State {
 
     /// Metadata was answered. Brokers that moved or left are not talked to any more.
     fn on_informed(&mut self, turn: &mut Turn<'_>, connection: ConnectionId) {
-        self.links.on_informed(turn.now.monotonic, connection);
+        self.links.on_informed(turn, connection);
         let known: SortedSet<Address> = self.metadata.addresses().chain(&turn.options.bootstrap).cloned().collect();
         let lost = self.links.retain(turn, &known);
         self.on_lost(turn, lost);

@@ -114,15 +114,16 @@ impl Links {
         if let Some(((helpless, _), route)) = best {
             let is_new = |other: &Route| !self.links.contains_key(other) && !self.helpless.contains_key(&other.0);
             let is_rested = |other: &Route| self.rests.get(&other.0).is_none_or(|rest| rest.until <= now);
-            let other = routes().find(|other| is_new(other) && is_rested(other)).filter(|_| helpless.is_some());
-            if let Some(other) = other {
-                self.dial(turn, other);
-                self.another_by = now + ANOTHER;
-            }
             let is_coming = |other: Route| {
                 other != route && self.links.contains_key(&other) && !self.helpless.contains_key(&other.0)
             };
-            if helpless.is_some_and(|helpless| helpless.is_silent) && now < self.another_by && routes().any(is_coming) {
+            let mut is_awaited = now < self.another_by && routes().any(is_coming);
+            let other = routes().find(|other| is_new(other) && is_rested(other));
+            if let Some(other) = other.filter(|_| helpless.is_some() && !is_awaited) {
+                self.dial(turn, other);
+                (self.another_by, is_awaited) = (now + ANOTHER, true);
+            }
+            if helpless.is_some_and(|helpless| helpless.is_silent) && is_awaited {
                 turn.wake_at(self.another_by);
                 return None;
             }
@@ -200,11 +201,15 @@ impl Links {
     }
 
     /// The broker has answered Metadata. If it was believed too long there was no other, and it has its time anew.
-    pub fn on_informed(&mut self, now: Instant, connection: ConnectionId) {
-        if let Some((address, _)) = self.routes.get(&connection)
-            && self.informant.as_ref().is_none_or(|(last, until)| last != address || *until <= now)
-        {
-            self.informant = Some((address.clone(), now + BELIEVED));
+    pub fn on_informed(&mut self, turn: &mut Turn<'_>, connection: ConnectionId) {
+        let Some((address, _)) = self.routes.get(&connection).cloned() else { return };
+        let before = self.believed_too_long(turn.now.monotonic).cloned();
+        if before.is_some() || self.informant.as_ref().is_none_or(|(last, _)| *last != address) {
+            self.informant = Some((address.clone(), turn.now.monotonic + BELIEVED));
+        }
+        // When its turn comes again, a handshake is to show that it still answers.
+        if let Some(before) = before.filter(|before| *before != address) {
+            self.hang_up_if_idle(turn, &(before, Lane::Ask));
         }
     }
 
@@ -217,6 +222,7 @@ impl Links {
     pub fn on_helpless(&mut self, turn: &Turn<'_>, connection: ConnectionId) {
         if let Some((address, _)) = self.routes.get(&connection) {
             self.helpless.insert(address.clone(), Helpless { until: turn.now.monotonic + HELPLESS, is_silent: false });
+            self.informant.take_if(|(informant, _)| informant == address);
         }
     }
 
@@ -248,6 +254,12 @@ impl Links {
         }
     }
 
+    fn hang_up_if_idle(&mut self, turn: &mut Turn<'_>, route: &Route) {
+        if self.links.get(route).is_some_and(|link| link.deadline().is_none()) {
+            self.hang_up(turn, route);
+        }
+    }
+
     /// Without holding it against the broker. Whom the answers that will not come were for.
     fn hang_up(&mut self, turn: &mut Turn<'_>, route: &Route) -> Vec<Purpose> {
         let Some(Link::Open(connection)) = self.links.remove(route) else { return Vec::new() };
@@ -268,10 +280,7 @@ impl Links {
                 Some(Link::Open(connection)) => {
                     let id = connection.id();
                     // It may be as dead, and the next JoinGroup would wait on it for a whole rebalance's time.
-                    let of_group = (route.0.clone(), Lane::Group);
-                    if self.links.get(&of_group).is_some_and(|link| link.deadline().is_none()) {
-                        self.hang_up(turn, &of_group);
-                    }
+                    self.hang_up_if_idle(turn, &(route.0.clone(), Lane::Group));
                     self.helpless.insert(route.0, Helpless { until: now + HELPLESS, is_silent: true });
                     lost.extend(self.close(turn, id, ClientError::Disconnected));
                 }

@@ -54,10 +54,11 @@ impl State {
     /// Anyone who may be asked what any broker knows: those that are known, and those to begin with.
     fn addresses(&self, turn: &Turn<'_>) -> Vec<Address> {
         let mut addresses: Vec<Address> = self.metadata.addresses().cloned().collect();
-        // A second opinion is not to come from one that the cluster has left out.
-        let is_second =
-            self.links.believed_too_long(turn.now.monotonic).is_some_and(|address| addresses.contains(address));
-        for address in turn.options.bootstrap.iter().filter(|_| !is_second) {
+        // A second opinion is to come from the next in turn, and not from one that the cluster has left out.
+        let believed = self.links.believed_too_long(turn.now.monotonic).filter(|it| !self.doubted.contains(it));
+        let place = addresses.iter().position(|address| Some(address) == believed);
+        addresses.rotate_left(place.unwrap_or(0));
+        for address in turn.options.bootstrap.iter().filter(|_| place.is_none()) {
             if !addresses.contains(address) {
                 addresses.push(address.clone());
             }

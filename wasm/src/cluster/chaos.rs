@@ -101,12 +101,16 @@ impl Cluster {
         self.steer_client()
     }
 
-    /// Those worth asking; of them those that serve; of them those at no cut link, at whose other end may be the controller.
-    /// Each only where that leaves any.
+    /// Those worth asking; of them those that serve; of them those at no cut link, at whose other end may be the controller;
+    /// of them those that are not made slow. Each only where that leaves any.
     pub(super) fn best_informed<'a>(&self, seats: &'a [Rc<Seat>]) -> Vec<&'a Rc<Seat>> {
         let links = self.0.links.borrow();
         let is_at_cut = |id| links.iter().any(|&(from, to, fault)| fault == Fault::Cut && (from == id || to == id));
-        let rank = |seat: &Rc<Seat>| seat.is_worth_asking().then(|| (!seat.is_starting(), !is_at_cut(seat.id)));
+        let is_slow =
+            |seat: &Seat| seat.troubles.get().disk_delay_ms > 0 || links.iter().any(|&(_, to, _)| to == seat.id);
+        let rank = |seat: &Rc<Seat>| {
+            seat.is_worth_asking().then(|| (!seat.is_starting(), !is_at_cut(seat.id), !is_slow(seat)))
+        };
         let best = seats.iter().filter_map(rank).max();
         seats.iter().filter(|seat| rank(seat) == best).collect()
     }
