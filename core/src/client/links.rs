@@ -305,6 +305,11 @@ impl Links {
         let failures = self.rests.get(&address).map_or(0, |rest| rest.failures).saturating_add(1);
         let until = turn.reconnect_at(failures);
         self.informant.take_if(|(informant, _)| *informant == address);
+        let now = turn.now.monotonic;
+        if self.believed_too_long(now).is_some() {
+            // Two that are down would be dialled by turns, and a request wait for both.
+            self.helpless.insert(address.clone(), Helpless { until: now + HELPLESS, is_silent: true });
+        }
         self.failed.push(address.clone());
         self.rests.insert(address, Rest { failures, until });
         self.trouble = Some(why);

@@ -41,6 +41,7 @@ describe.each(BROWSERS)('in %s', (_, start) => {
       await tab.choose('#language', language);
       await tab.has('.alarm', String(words['error.no-memory']));
       expect(await violations(tab)).toEqual([]);
+      await tab.look(`root.querySelector('.alarm').scrollIntoView({ block: 'center' })`);
       await tab.screenshot(`lab-memory-${language}`, false);
     }
     expect(tab.errors).toEqual([]);

@@ -2,10 +2,12 @@
 
 use std::time::Duration;
 
+use kafka_wire::{MetadataResponse, metadata_response::MetadataResponseBroker};
+
 use super::{questions::*, stage::*};
 use crate::{
-    client::{ClientCall, ClientError, ClientOptions, Question, Reply},
-    effect::Input,
+    client::{CallId, ClientCall, ClientError, ClientOptions, Question, Reply},
+    effect::{Effect, Input},
     error::ErrorCode,
     wire::Api,
 };
@@ -200,4 +202,28 @@ fn no_second_opinion_is_asked_of_a_broker_that_the_cluster_leaves_out() {
     stage.pass(Duration::from_secs(60));
     assert!(stage.answer_to(asked(false)).is_ok());
     assert_eq!(stage.dials, [address(1)]);
+}
+
+#[test]
+fn where_no_other_can_be_reached_each_is_tried_once_for_a_second_opinion() {
+    let mut three = MetadataResponse::default();
+    for id in 1..=3 {
+        let mut broker = MetadataResponseBroker::default();
+        (broker.node_id, broker.host, broker.port) = (id, "broker".into(), id);
+        three.brokers.push(broker);
+    }
+    let mut stage = Stage::new(Script::default());
+    stage.script.next(Api::Metadata, Reaction::Body(encoded(&three, *Api::Metadata.served().end())));
+    assert!(stage.answer_to(asked(false)).is_ok());
+    stage.pass(Duration::from_secs(60));
+    let mut effects = stage.turn(Input::Call(ClientCall::Ask { call: CallId(9), question: asked(false) }));
+    let mut ports = Vec::new();
+    while let [Effect::Dial { dial, address }] = &effects[..] {
+        ports.push(address.port);
+        // Longer than the one before rests.
+        stage.now.monotonic = stage.now.monotonic + Duration::from_millis(200);
+        effects = stage.turn(Input::DialFailed { dial: *dial, why: "refused".to_owned() });
+    }
+    assert_eq!(ports, [2, 3]);
+    assert!(matches!(effects[..], [Effect::Write { .. }]));
 }
