@@ -11,7 +11,7 @@ pub mod throttled;
 pub mod topic;
 pub mod value;
 
-pub use broker::BrokerConfig;
+pub use broker::{BrokerConfig, REPLICA_FETCH_WAIT_MS};
 pub use consumer::ConsumerConfig;
 pub use group::GroupConfig;
 pub use inert::InertConfig;

@@ -434,7 +434,12 @@ fn peers_of(catalog: &Catalog, image: &Image, dir: &LogDir) -> Peers {
     let active = image.brokers().values().filter(|broker| broker.is_active()).map(|broker| (broker.id, broker.epoch));
     let config = &catalog.config;
     let throttle = ThrottleRates { leader: config.leader_throttled_rate, follower: config.follower_throttled_rate };
-    let fetch_bytes_max =
-        if dir.state() == DirState::Online { config.replica_fetch_bytes_max.max(1) as i32 } else { 0 };
-    Peers { me: catalog.broker, active: active.collect(), lag_max: config.replica_lag_max, fetch_bytes_max, throttle }
+    Peers {
+        me: catalog.broker,
+        active: active.collect(),
+        lag_max: config.replica_lag_max,
+        fetch_bytes_max: config.replica_fetch_bytes_max,
+        has_room: dir.state() == DirState::Online,
+        throttle,
+    }
 }

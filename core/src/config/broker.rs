@@ -10,6 +10,9 @@ use super::{
 };
 use crate::time::long_millis;
 
+/// `replica.fetch.wait.max.ms`, which cannot be set here.
+pub const REPLICA_FETCH_WAIT_MS: i32 = 500;
+
 configs! { BrokerConfig;
     /// Processors: each owns some connections and a response queue.
     network_threads: u32 = "num.network.threads", true, "3", |count| within((*count).into(), 1, 1_000);
@@ -68,7 +71,7 @@ configs! { BrokerConfig;
     /// Of topics that do not set their own.
     min_in_sync_replicas: u32 = "min.insync.replicas", true, "1", positive;
     /// A replica that has not had everything for so long is not in sync. No less than its fetch may wait.
-    replica_lag_max: Duration = "replica.lag.time.max.ms", false, "30000", |lag| within(long_millis(*lag), 500, i64::MAX);
+    replica_lag_max: Duration = "replica.lag.time.max.ms", false, "30000", |lag| within(long_millis(*lag), REPLICA_FETCH_WAIT_MS.into(), i64::MAX);
     /// So much of one partition is fetched of its leader at a time, or else one batch.
     replica_fetch_bytes_max: u32 = "replica.fetch.max.bytes", false, "1048576";
     /// Bytes per second to throttled replicas that are not in sync (`leader.replication.throttled.replicas` of their topic).

@@ -106,7 +106,7 @@ impl Fetcher {
             self.told.clear();
             self.changed = self.partitions.clone();
         }
-        let fetch = self.tell_changes(|id| partition(id)?.fetch_position(now, peers.fetch_bytes_max));
+        let fetch = self.tell_changes(|id| partition(id)?.fetch_position(now, peers.bytes_to_fetch()));
         // A session without partitions ends by itself.
         if self.told.is_empty() {
             let ends = !fetch.forgotten.is_empty();

@@ -141,7 +141,7 @@ impl Leader {
     /// Whether a replica, this one too, can take no records while enough of those in sync can (decision 40).
     fn is_in_the_way(&self, id: BrokerId, in_sync_min: u32) -> bool {
         let has_room = |id: &BrokerId| match *id == self.peers.me {
-            true => Some(self.peers.has_room()),
+            true => Some(self.peers.has_room),
             false => self.followers.get(id).filter(|it| it.is_full || it.seen.is_some()).map(|it| !it.is_full),
         };
         let with_room = || self.placement.in_sync.iter().filter(|id| has_room(id) == Some(true)).count();

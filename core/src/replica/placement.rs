@@ -24,15 +24,17 @@ pub struct Peers {
     pub active: SortedMap<BrokerId, BrokerEpoch>,
     /// `replica.lag.time.max.ms`.
     pub lag_max: Duration,
-    /// `replica.fetch.max.bytes`; 0 while the log dir takes no records, and only then.
-    pub fetch_bytes_max: i32,
+    /// `replica.fetch.max.bytes`.
+    pub fetch_bytes_max: u32,
+    /// Whether this broker's log dir takes records.
+    pub has_room: bool,
     pub throttle: ThrottleRates,
 }
 
 impl Peers {
-    /// Of this broker.
-    pub(super) fn has_room(&self) -> bool {
-        self.fetch_bytes_max > 0
+    /// What is asked for of one partition. Only 0 tells its leader that there is no room here (decision 40).
+    pub(super) fn bytes_to_fetch(&self) -> i32 {
+        if self.has_room { self.fetch_bytes_max.max(1) as i32 } else { 0 }
     }
 
     /// B08, B09: whether the run of a broker that was heard of is the one that is there, and may be in sync.

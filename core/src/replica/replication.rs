@@ -68,7 +68,7 @@ impl Partitions {
         if self.replication.peers.as_deref() == Some(&peers) {
             return Vec::new();
         }
-        let fetches_otherwise = self.replication.peers().is_some_and(|before| before.has_room() != peers.has_room());
+        let fetches_otherwise = self.replication.peers().is_some_and(|before| before.has_room != peers.has_room);
         let peers = Arc::new(peers);
         let mut moved = Vec::new();
         for (id, partition) in self.partitions.iter_mut() {
@@ -85,7 +85,7 @@ impl Partitions {
 
     /// Whether leaders are told that this broker takes no records.
     pub fn is_said_to_be_full(&self) -> bool {
-        self.replication.peers().is_some_and(|peers| !peers.has_room())
+        self.replication.peers().is_some_and(|peers| !peers.has_room)
     }
 
     /// Whether something is led here that would take records if it were led elsewhere.

@@ -19,13 +19,13 @@ use kafka_wire_core::Uuid;
 
 use super::error;
 use crate::{
+    config::REPLICA_FETCH_WAIT_MS,
     error::ErrorCode,
     ids::*,
     replica::{Fetched, ReplicaFetch, ReplicaFetched, fetch_session::FetchPosition},
 };
 
-/// `replica.fetch.wait.max.ms`, `replica.fetch.min.bytes`, `replica.fetch.response.max.bytes`.
-const WAIT_MS: i32 = 500;
+/// `replica.fetch.min.bytes`, `replica.fetch.response.max.bytes`.
 const BYTES_MIN: i32 = 1;
 const BYTES_MAX: i32 = 10 * 1024 * 1024;
 
@@ -40,7 +40,7 @@ pub(super) fn request(fetch: &ReplicaFetch, replica: FetchingReplica) -> FetchRe
     let mut request = FetchRequest::default();
     request.replica_state.replica_id = replica.broker.0;
     request.replica_state.replica_epoch = replica.broker_epoch;
-    let wait = fetch.throttled_for.map_or(WAIT_MS, |span| WAIT_MS.min(span.as_millis() as i32 + 1));
+    let wait = fetch.throttled_for.map_or(i32::MAX, |span| span.as_millis() as i32 + 1).min(REPLICA_FETCH_WAIT_MS);
     (request.max_wait_ms, request.min_bytes, request.max_bytes) = (wait, BYTES_MIN, BYTES_MAX);
     (request.session_id, request.session_epoch) = (fetch.session, fetch.session_epoch);
     for (id, position) in &fetch.named {

@@ -18,6 +18,7 @@ fn leader(in_sync: &[i32]) -> Leader {
         active,
         lag_max: LAG,
         fetch_bytes_max: 1 << 20,
+        has_room: true,
         throttle: ThrottleRates::default(),
     });
     let (replicas, in_sync) = (ids(&[1, 2, 3]), ids(in_sync));
@@ -189,7 +190,7 @@ fn who_has_no_room_leaves_once_enough_are_known_to_have() {
 #[test]
 fn where_nobody_has_room_nobody_is_in_the_way() {
     let mut leader = leader(&[1, 2, 3]);
-    leader.set_peers(&Arc::new(Peers { fetch_bytes_max: 0, ..Peers::clone(&leader.peers) }));
+    leader.set_peers(&Arc::new(Peers { has_room: false, ..Peers::clone(&leader.peers) }));
     let in_the_way = |leader: &Leader| [1, 2, 3].map(|id| leader.is_in_the_way(BrokerId(id), 1));
     leader.on_position(Instant(1), full(2, 20), 20);
     leader.on_position(Instant(1), full(3, 20), 20);

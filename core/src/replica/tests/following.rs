@@ -30,7 +30,14 @@ fn follower() -> (Broker, [TopicPartition; 2]) {
 
 fn peers(throttle: ThrottleRates) -> Peers {
     let active = [1, 2].map(|id| (BrokerId(id), 1)).into_iter().collect();
-    Peers { me: BrokerId(1), active, lag_max: Duration::from_secs(30), fetch_bytes_max: 1 << 20, throttle }
+    Peers {
+        me: BrokerId(1),
+        active,
+        lag_max: Duration::from_secs(30),
+        fetch_bytes_max: 1 << 20,
+        has_room: true,
+        throttle,
+    }
 }
 
 /// It forgets what it was told, and is told whom it follows.

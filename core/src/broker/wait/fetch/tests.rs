@@ -151,7 +151,7 @@ fn who_finds_only_a_batch_across_the_watermark_waits_and_loads_it_once() {
     broker.turn(|topics, turn| {
         let (id, me) = (TopicPartition { topic, partition: 0 }, topics.catalog.broker);
         let (active, lag_max, fetch_bytes_max, throttle) = Default::default();
-        let peers = Peers { me, active, lag_max, fetch_bytes_max, throttle };
+        let peers = Peers { me, active, lag_max, fetch_bytes_max, has_room: true, throttle };
         let replicas = vec![me, BrokerId(9)];
         let placement =
             Placement { leader: Some(me), leader_epoch: 9, partition_epoch: 0, in_sync: replicas.clone(), replicas };
