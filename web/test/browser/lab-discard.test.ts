@@ -6,23 +6,18 @@ import { violations } from './drive/axe.js';
 import { PAGE } from './drive/built.js';
 import { startChromium } from './drive/chromium.js';
 import { plainOnlyIn } from './drive/effort.js';
+import { openWithWork, THREE_BROKERS } from './drive/lab.js';
 import { cutOff } from './drive/legible.js';
 import { eachTab } from './drive/site.js';
 import type { Tab } from './drive/tab.js';
 
 const OTHER = 'ottla 1\nseed 8\n';
-const OWN = await writeLink('ottla 1\nseed 7\nbrokers 3\nvoters 3\n');
 
 let tab: Tab;
 
 eachTab(PAGE, startChromium, async (opened, site) => {
   tab = opened;
-  await tab.open(`${site.origin}/${OWN}`);
-  await tab.fill('[name=goto]', '3');
-  await tab.driver.press('Enter');
-  await tab.has('#now', '3.000000 s');
-  await tab.click('#member-2 .danger');
-  await tab.has('#member-2[data-state=down]');
+  await openWithWork(tab, site, 'a command');
 });
 
 const isAt = (selector: string) => tab.until(selector, 'return root.activeElement?.matches(of)', selector, 10_000);
@@ -52,7 +47,7 @@ test.each([
   await tab.driver.press('Tab');
   await tab.driver.press('Enter');
   await tab.until('no question', `return !root.querySelector('.discard')`);
-  await isAddress(OWN);
+  await isAddress(THREE_BROKERS);
   await isAt('#open-title');
   expect(await tab.text('#digest')).toBe(digest);
   await open();

@@ -7,11 +7,11 @@ import { labZhHans } from '../../src/internal/locale/lab/zh-Hans.js';
 import { violations } from './drive/axe.js';
 import { BROWSERS } from './drive/browsers.js';
 import { PAGE } from './drive/built.js';
+import { openWithWork, THREE_BROKERS } from './drive/lab.js';
 import { cutOff } from './drive/legible.js';
 import { eachTab } from './drive/site.js';
 import type { Tab } from './drive/tab.js';
 
-const OWN = await writeLink('ottla 1\nseed 7\nbrokers 3\nvoters 3\n');
 const OTHER = await writeLink('ottla 1\nseed 8\n');
 const WORDS = { en: labEn, 'zh-Hans': labZhHans };
 const LANGUAGES = ['en', 'zh-Hans'] as const;
@@ -40,14 +40,7 @@ describe.each(BROWSERS)('in %s', (_, start) => {
   eachTab(PAGE, start, async (opened, site) => {
     tab = opened;
     await tab.driver.resize(360, 780);
-    await tab.open(`${site.origin}/${OWN}`);
-    await tab.fill('[name=goto]', '3');
-    await tab.driver.press('Enter');
-    await tab.has('#now', '3.000000');
-    await tab.click('#member-2 .danger');
-    await tab.has('#member-2[data-state=down]');
-    await tab.click('#fork');
-    await tab.has('[data-branch="1"]');
+    await openWithWork(tab, site, 'a command', 'a fork');
   });
   afterEach(() => expect(tab.errors).toEqual([]));
 
@@ -62,7 +55,7 @@ describe.each(BROWSERS)('in %s', (_, start) => {
     await isAt('#discard-title');
     await isLegible(`kept-${language}`);
     await press('#discard-no');
-    await tab.until('their address', 'return location.hash === of', OWN);
+    await tab.until('their address', 'return location.hash === of', THREE_BROKERS);
     await press('#transport-end');
     await tab.has('#digest', digest);
   });

@@ -12,6 +12,7 @@ import { violations } from './drive/axe.js';
 import { PAGE } from './drive/built.js';
 import { startChromium } from './drive/chromium.js';
 import { plainOnlyIn } from './drive/effort.js';
+import { openWithWork, THREE_BROKERS } from './drive/lab.js';
 import { cutOff, smallTargets, unseenFocus } from './drive/legible.js';
 import { eachTab, type Site } from './drive/site.js';
 import type { Tab } from './drive/tab.js';
@@ -31,6 +32,11 @@ async function open(number: number, language: Language, theme = 'light'): Promis
   await tab.choose('#language', language);
   await tab.choose('#theme', theme);
   await tab.has('#lesson-title', words(LESSONS[number - 1]!, 'title', language));
+}
+
+async function openFirst(): Promise<void> {
+  await open(1, 'en');
+  await tab.has('#lesson-do:not(:disabled)');
 }
 
 function words({ id }: Lesson, key: string, language: Language): string {
@@ -136,8 +142,7 @@ test('by keyboard alone, and what was learned is kept', async () => {
 });
 
 test('what is done by hand counts as well, and nothing counts before it is done', async () => {
-  await open(1, 'en');
-  await tab.has('#lesson-do:not(:disabled)');
+  await openFirst();
   await tab.click('#transport-step');
   expect(await done()).toBe(0);
   await tab.click('.lesson .place a');
@@ -172,8 +177,7 @@ test('after an engine that stopped, the lesson is opened again with its world', 
 });
 
 test('after an engine that stopped, a lesson asks before it begins again without a fork', async () => {
-  await open(1, 'en');
-  await tab.has('#lesson-do:not(:disabled)');
+  await openFirst();
   await tab.click('.homes a', 'Lab');
   await tab.click('#fork');
   await tab.has('.branches');
@@ -186,8 +190,7 @@ test('after an engine that stopped, a lesson asks before it begins again without
 });
 
 test('who is back before a link has opened goes on with the lesson', async () => {
-  await open(1, 'en');
-  await tab.has('#lesson-do:not(:disabled)');
+  await openFirst();
   await tab.look(
     `const { open } = ottla.Lab;
      const isBack = new Promise(back => (globalThis.back = back));
@@ -206,8 +209,7 @@ test('who is back before a link has opened goes on with the lesson', async () =>
 });
 
 test('a lesson that is asked for again while it opens is taken in the newest world', async () => {
-  await open(1, 'en');
-  await tab.has('#lesson-do:not(:disabled)');
+  await openFirst();
   await tab.look(
     `const { open } = ottla.Lab;
      globalThis.held = [];
@@ -279,8 +281,7 @@ test('a lesson goes on after a look at the list, as long as its world is open', 
 });
 
 test('time stands still behind the list', async () => {
-  await open(1, 'en');
-  await tab.has('#lesson-do:not(:disabled)');
+  await openFirst();
   await tab.click('#transport-play');
   await tab.has('.lab-state[data-tone=playing]');
   await tab.click('.place a');
@@ -288,41 +289,35 @@ test('time stands still behind the list', async () => {
   expect(await tab.text('.lab-state')).not.toContain('Playing');
 });
 
-test.each([
-  ['a command', '#member-2 .danger'],
-  ['a fork', '#fork'],
-])('a lesson asks before it takes the place of a world with %s', async (_, button) => {
-  const link = await writeLink('ottla 1\nseed 7\nbrokers 3\nvoters 3\n');
-  const begin = async () => {
-    await tab.look(`location.hash = '#lessons'`);
-    await tab.click('.lessons a');
-  };
-  await tab.open(`${site.origin}/${link}`);
-  await tab.fill('[name=goto]', '3');
-  await tab.driver.press('Enter');
-  await tab.has('#now', '3.000000 s');
-  await tab.click(button);
-  await tab.has('#member-2[data-state=down], ottla-branch-table table');
-  const digest = await tab.text('#digest');
-  await begin();
-  await tab.until('the question', `return root.activeElement?.matches('ottla-discard-question h2')`);
-  expect(await violations(tab)).toEqual([]);
-  await tab.screenshot('lesson-question');
-  await tab.click('#discard-no');
-  await tab.has('#digest', digest);
-  await begin();
-  await tab.click('#discard-yes');
-  // What a lesson does is nobody's work, and neither is a world that was only looked at.
-  await tab.click('#lesson-do');
-  await tab.has('.steps > [data-done]');
-  await tab.click('#lesson-again');
-  await tab.has('.steps:not(:has([data-done]))');
-  await tab.look('location.hash = of', link);
-  await tab.click('#transport-step');
-  await begin();
-  await tab.has('#lesson-do:not(:disabled)');
-  expect(tab.errors).toEqual([]);
-});
+test.each(['a command', 'a fork'] as const)(
+  'a lesson asks before it takes the place of a world with %s',
+  async work => {
+    const begin = async () => {
+      await tab.look(`location.hash = '#lessons'`);
+      await tab.click('.lessons a');
+    };
+    await openWithWork(tab, site, work);
+    const digest = await tab.text('#digest');
+    await begin();
+    await tab.until('the question', `return root.activeElement?.matches('ottla-discard-question h2')`);
+    expect(await violations(tab)).toEqual([]);
+    await tab.screenshot('lesson-question');
+    await tab.click('#discard-no');
+    await tab.has('#digest', digest);
+    await begin();
+    await tab.click('#discard-yes');
+    // What a lesson does is nobody's work, and neither is a world that was only looked at.
+    await tab.click('#lesson-do');
+    await tab.has('.steps > [data-done]');
+    await tab.click('#lesson-again');
+    await tab.has('.steps:not(:has([data-done]))');
+    await tab.look('location.hash = of', THREE_BROKERS);
+    await tab.click('#transport-step');
+    await begin();
+    await tab.has('#lesson-do:not(:disabled)');
+    expect(tab.errors).toEqual([]);
+  },
+);
 
 describe('as it looks', () => {
   for (const language of plainOnlyIn('zh-Hans', LANGUAGES))
