@@ -69,3 +69,35 @@ test('after an engine that stopped, each branch is saved, and opened again to co
   expect([lab.current!.origin.number, lab.current!.state.now]).toEqual([1, 0]);
   expect(await ends()).toEqual(before);
 });
+
+test.each([
+  ['between two events', () => lab.current!.seek(4 * SECOND)],
+  ['at a command', () => lab.current!.seek(3 * SECOND + 1)],
+  ['just before one', () => lab.current!.seek(5 * SECOND)],
+  ['within a moment', () => lab.current!.step(2)],
+])('a fork %s leaves later commands behind, also of a branch that was opened again', async (_, go) => {
+  const forked = async () => {
+    await lab.current!.seek(0);
+    await go();
+    await lab.fork();
+    const fork = lab.current!;
+    const { now, step, digest } = fork.state;
+    await fork.seek(8 * SECOND);
+    const journal = await lab.journal();
+    await lab.drop(fork);
+    return [now, step, digest, fork.state.notes, journal];
+  };
+  await branch.command(KILL);
+  await branch.seek(5 * SECOND);
+  await branch.command('heal');
+  const before = await forked();
+  await lab.reopen();
+  expect(await forked()).toEqual(before);
+});
+
+test('a fork keeps the later commands of the journal that was opened', async () => {
+  await branch.command(KILL);
+  await lab.replace((await lab.journal())!);
+  await lab.fork();
+  expect(await lab.journal()).toContain(KILL);
+});

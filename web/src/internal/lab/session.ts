@@ -11,7 +11,7 @@ import type { LabDoor } from '../lab.js';
 import { FILE_BYTES_MAX, LINK_BYTES_MAX, readLink, textOf, writeLink, LinkError } from '../link.js';
 import { Notices } from '../notices.js';
 import { Branch } from './branch.js';
-import { BRANCHES_MAX, keepWork, keptWork, openBranches, untouched, type Work } from './work.js';
+import { BRANCHES_MAX, forkOf, keepWork, keptWork, openBranches, untouched, type Work } from './work.js';
 
 export const SEED = /^[0-9]{1,20}$/;
 /** The Lab's own address, where what is too large for a link is found. */
@@ -129,8 +129,9 @@ export class LabSession extends Changing {
     if (!from || this.branches.length >= BRANCHES_MAX) return;
     try {
       await from.pause();
-      const lab = await from.lab.fork();
-      const origin = { number: ++this.#forks, from: { number: from.origin.number, at: from.state.now } };
+      const at = from.state.now;
+      const lab = await forkOf(this.door, from, this.text);
+      const origin = { number: ++this.#forks, from: { number: from.origin.number, at } };
       const branch = await Branch.of(lab, origin, from.recordedEnd);
       branch.written = { at: branch.state.now, journal: await lab.journal() };
       // Meanwhile another world may have been opened, or the last place taken.

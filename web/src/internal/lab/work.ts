@@ -4,9 +4,10 @@
  * The tab keeps one at a time, and only where the address does not hold it all.
  */
 
-import type { LabDoor } from '../lab.js';
+import type { LabDoor, RunningLab } from '../lab.js';
 import { FILE_BYTES_MAX } from '../link.js';
 import { Branch } from './branch.js';
+import { readMoment } from './moment.js';
 
 /** Worlds in memory at once. */
 export const BRANCHES_MAX = 6;
@@ -38,6 +39,30 @@ export async function openBranches(door: LabDoor, work: Work): Promise<Branch[]>
     return branches;
   } catch (error) {
     for (const branch of branches) void branch.close();
+    throw error;
+  }
+}
+
+/**
+ * Stands where `from` does, without the commands that were given later; those of `text` stay. The engine's own fork leaves them
+ * behind, unless they came back in a journal: then they are script to it, and the way is gone once more without them.
+ */
+export async function forkOf(door: LabDoor, from: Branch, text = ''): Promise<RunningLab> {
+  const { now, step } = from.state;
+  // Sent together, so that nothing moves time in between.
+  const [fork, journal] = await Promise.all([from.lab.fork(), from.lab.journal()]);
+  const past = journal.replace(/^given at (\S+).*\n/gm, (line, at: string) =>
+    readMoment(at)! > now && !text.includes(line) ? '' : line,
+  );
+  if (!from.isChangedByHand || past === journal) return fork;
+  await fork.close();
+  const lab = await door.open(past);
+  try {
+    // By steps first: it may stand between two things of one moment.
+    if ((await lab.step(step)).now < now) await lab.seek(now);
+    return lab;
+  } catch (error) {
+    void lab.close();
     throw error;
   }
 }
