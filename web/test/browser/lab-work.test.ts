@@ -36,6 +36,15 @@ async function reloadAt(hash: string): Promise<void> {
   await tab.driver.reload();
 }
 
+/** As if another build had written what the tab keeps. */
+async function reloadWith(pattern: string, instead: string): Promise<void> {
+  await tab.look(`sessionStorage['ottla.lab'] = sessionStorage['ottla.lab'].replace(new RegExp(of[0], 'g'), of[1])`, [
+    pattern,
+    instead,
+  ]);
+  await tab.driver.reload();
+}
+
 describe.each(BROWSERS)('in %s', (_, start) => {
   eachTab(PAGE, start, async (opened, site) => {
     tab = opened;
@@ -75,6 +84,17 @@ describe.each(BROWSERS)('in %s', (_, start) => {
     await press('#discard-yes');
     await tab.has('main:not(:has(.branches, .discard))');
     await isAt('#slider');
+  });
+
+  test('their link opens though this build refuses them, and the page says so', async () => {
+    await reloadWith('kill', 'kilt');
+    await tab.has('#slider, #open-failure');
+    expect(await tab.text('.lab-state')).toContain('Seed 7');
+    for (const language of LANGUAGES) {
+      await tab.choose('#language', language);
+      await tab.has('.notice', String(WORDS[language]['error.kept-refused']));
+      await isLegible(`refused-${language}`);
+    }
   });
 
   test('a lesson asks before they are open', async () => {

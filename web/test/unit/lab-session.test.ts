@@ -318,6 +318,15 @@ describe('commands and forks', () => {
     expect(lab.branches).toHaveLength(2);
   });
 
+  test('that this build refuses cost no other branch its own', async () => {
+    const { address, branches } = await worked();
+    await branches[0]!.command('heal');
+    sessionStorage.setItem('ottla.lab', sessionStorage.getItem('ottla.lab')!.replace('kill', 'kilt'));
+    const lab = await reloaded(address);
+    expect(lab.branches.map(({ isChangedByHand }) => isChangedByHand)).toEqual([true, false]);
+    expect(lab.notices.shown).toMatchObject([{ failure: { code: 'kept-refused' } }]);
+  });
+
   test('are said to be lost where the browser has no room', async () => {
     expect((await worked(10)).lostOnReload).toBe('work');
   });

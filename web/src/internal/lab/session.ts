@@ -228,7 +228,7 @@ export class LabSession extends Changing {
     }
   }
 
-  #enter({ text, address, shown }: Work, branches: Branch[]): void {
+  #enter({ text, address, shown, branches: outlines }: Work, branches: Branch[]): void {
     for (const old of this.branches) void old.close();
     this.#kept = undefined;
     if (text === this.draft) this.draftOf = text;
@@ -241,7 +241,9 @@ export class LabSession extends Changing {
     this.#store();
     // They were of the world before.
     this.notices.forgetDone();
-    if (this.holdsWork) this.notices.say('notice.lab-restored');
+    const isRefused = outlines.some(({ written }, at) => written !== branches[at]!.written);
+    if (isRefused) this.notices.failed(failureOf({ code: 'kept-refused' }));
+    else if (this.holdsWork) this.notices.say('notice.lab-restored');
     else this.notices.speak({ key: 'notice.lab-opened', of: { seed: this.current.state.seed } });
   }
 

@@ -4,6 +4,7 @@
  * The tab keeps one at a time, and only where the address does not hold it all.
  */
 
+import { failureOf } from '../failure.js';
 import type { LabDoor, RunningLab } from '../lab.js';
 import { FILE_BYTES_MAX } from '../link.js';
 import { Branch } from './branch.js';
@@ -32,14 +33,22 @@ export function untouched(text: string, address: string): Work {
 export async function openBranches(door: LabDoor, work: Work): Promise<Branch[]> {
   const branches: Branch[] = [];
   try {
-    for (const { origin, isChangedByHand, written } of work.branches) {
-      const branch = await Branch.of(await door.open(written?.journal ?? work.text), origin);
-      branches.push(Object.assign(branch, { isChangedByHand, written }));
-    }
+    for (const outline of work.branches) branches.push(await openBranch(door, work.text, outline));
     return branches;
   } catch (error) {
     for (const branch of branches) void branch.close();
     throw error;
+  }
+}
+
+/** Without its commands, if this build cannot read what another has written: no second try would, and the link must open. */
+async function openBranch(door: LabDoor, text: string, { origin, isChangedByHand, written }: Outline): Promise<Branch> {
+  const source = written?.journal ?? text;
+  try {
+    return Object.assign(await Branch.of(await door.open(source), origin), { isChangedByHand, written });
+  } catch (error) {
+    if (!written || failureOf(error).code !== 'bad-scenario') throw error;
+    return openBranch(door, text, { origin, isChangedByHand: false, written: undefined });
   }
 }
 

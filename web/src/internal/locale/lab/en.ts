@@ -246,6 +246,8 @@ export const labEn = {
   'notice.lab-link-shown': 'The browser does not let this page copy. The link is in the address now.',
 
   'error.bad-scenario': 'This is no scenario or journal that this engine can read.',
+  'error.kept-refused':
+    'This engine cannot read some commands that the tab had kept. The branches that had them are open without your commands.',
   'error.no-memory': 'This world goes no further in a tab. Its journal can still be saved.',
   'error.too-late': 'The time for faults is over in this world. Go back in time to break something.',
   'error.link-version': 'This link was made by a later version than this page. Nothing of it was opened.',
