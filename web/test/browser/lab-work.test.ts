@@ -97,6 +97,19 @@ describe.each(BROWSERS)('in %s', (_, start) => {
     }
   });
 
+  test('the build that wrote them is named, and not that of the text that they began with', async () => {
+    await reloadWith('build ', 'build second-');
+    await tab.has('#slider');
+    await reloadWith('"text":"ottla 1', '$&\\nbuild first');
+    await tab.has('[data-note=other-build]');
+    expect(await tab.text('[data-note=other-build]')).toContain('written by build second-');
+    await tab.click('#transport-end');
+    await tab.has('#now', '3.000001');
+    await tab.click('#fork');
+    await tab.has('[data-branch="2"][data-shown]');
+    expect(await tab.text('[data-note=other-build]')).toContain('written by build second-');
+  });
+
   test('a lesson asks before they are open', async () => {
     await reloadAt('#lesson/1');
     await isAt('#discard-title');

@@ -64,6 +64,8 @@ export class Branch extends Changing {
   isChangedByHand = false;
   /** At its last command, or where it was forked: whatever comes later is in its script. */
   written: Written | undefined;
+  /** What its engine was given: after a reload its own journal, which may be of another build than the Lab's text. */
+  source = '';
   failure: Failure | undefined;
   isClosed = false;
   /** Raised by whatever moves time. */

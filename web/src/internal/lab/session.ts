@@ -137,6 +137,7 @@ export class LabSession extends Changing {
       // Meanwhile another world may have been opened, or the last place taken.
       if (!this.branches.includes(from) || this.branches.length >= BRANCHES_MAX) return await branch.close();
       branch.isChangedByHand = from.isChangedByHand;
+      branch.source = from.source;
       branch.speed = from.speed;
       this.branches = [...this.branches, branch];
       this.#follow(branch);

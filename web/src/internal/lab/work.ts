@@ -45,7 +45,7 @@ export async function openBranches(door: LabDoor, work: Work): Promise<Branch[]>
 async function openBranch(door: LabDoor, text: string, { origin, isChangedByHand, written }: Outline): Promise<Branch> {
   const source = written?.journal ?? text;
   try {
-    return Object.assign(await Branch.of(await door.open(source), origin), { isChangedByHand, written });
+    return Object.assign(await Branch.of(await door.open(source), origin), { isChangedByHand, written, source });
   } catch (error) {
     if (!written || failureOf(error).code !== 'bad-scenario') throw error;
     return openBranch(door, text, { origin, isChangedByHand: false, written: undefined });

@@ -58,8 +58,8 @@ export class AboutPanel extends LabScreen {
     `;
   }
 
-  #notes({ state }: Branch) {
-    const wrote = /^build +(\S+)/m.exec(this.lab.text ?? '')?.[1];
+  #notes({ state, source }: Branch) {
+    const wrote = /^build +(\S+)/m.exec(source)?.[1];
     return state.notes.map(note => {
       const words =
         note === 'other-end'
