@@ -144,10 +144,11 @@ test('the focus is not lost with a button that has done its work', async () => {
     await pressed('#transport-start', '#transport-start:disabled'),
     await pressed('#break-kill', '.break .done'),
     await pressed('#fork', '.branches'),
+    await pressed('#break-pause', '.break .done', 'pause'),
     await pressed('#back-to-original', '[data-branch="0"][data-shown]'),
     await pressed('[data-branch="1"] button:last-child', '.discard'),
     await pressed('#discard-yes', 'main:not(:has(.branches))'),
-  ]).toEqual(['slider', 'slider', 'break-kill', 'fork', 'branches-title', 'discard-title', 'slider']);
+  ]).toEqual(['slider', 'slider', 'break-kill', 'fork', 'break-pause', 'branches-title', 'discard-title', 'slider']);
   await pressed('#draw', '.discard');
   await pressed('#discard-yes', '#now', '0.000000 s');
   await pressed('#fork', '.branches');

@@ -101,3 +101,18 @@ test('a fork keeps the later commands of the journal that was opened', async () 
   await lab.fork();
   expect(await lab.journal()).toContain(KILL);
 });
+
+test('a fork without a command of its own is closed unasked, unless it is the last to hold what it inherited', async () => {
+  await branch.command(KILL);
+  await branch.seek(4 * SECOND);
+  for (let count = 0; count < 3; count++) await lab.fork();
+  await lab.close(lab.current!);
+  expect([lab.branches.length, lab.waiting]).toEqual([3, undefined]);
+  await lab.reopen();
+  // At the beginning, so that it cuts the kill off.
+  await lab.branches[0]!.command('heal');
+  await lab.close(lab.branches[2]!);
+  expect([lab.branches.length, lab.waiting]).toEqual([2, undefined]);
+  await lab.close(lab.branches[1]!);
+  expect(lab.waiting?.branch).toBe(1);
+});

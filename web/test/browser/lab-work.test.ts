@@ -69,11 +69,15 @@ describe.each(BROWSERS)('in %s', (_, start) => {
     await tab.has('#digest', digest);
   });
 
-  test.each(LANGUAGES)('closing a branch that has commands, if only inherited, asks: %s', async language => {
+  test.each(LANGUAGES)('closing a branch that has commands of its own asks: %s', async language => {
     const close = async (number: number) => {
       await press(`[data-branch="${number}"] button:last-child`);
       await isAt('#discard-title');
     };
+    await tab.click('#member-3 .danger');
+    await tab.has('#member-3[data-state=down]');
+    // The table lies before the map, and Firefox does not come round to it.
+    await tab.tabTo('#slider', 'back');
     await tab.choose('#language', language);
     await close(1);
     await isLegible(`close-${language}`);

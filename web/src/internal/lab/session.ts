@@ -150,7 +150,8 @@ export class LabSession extends Changing {
 
   /** Asks first, if somebody's commands would go with it. */
   async close(branch: Branch): Promise<void> {
-    if (branch.isChangedByHand) this.ask({ branch: branch.origin.number, go: () => this.drop(branch) });
+    const isSpare = this.branches.some(other => other !== branch && addsNothing(branch, other));
+    if (branch.isChangedByHand && !isSpare) this.ask({ branch: branch.origin.number, go: () => this.drop(branch) });
     else await this.drop(branch);
   }
 
@@ -284,4 +285,11 @@ async function workOf(written: string, address?: string): Promise<Work> {
   // As editors on Windows save it.
   const text = written.replace(/^\ufeff/, '').replaceAll('\r\n', '\n');
   return untouched(text, address ?? (new Blob([text]).size > LINK_BYTES_MAX ? OWN_ADDRESS : await writeLink(text)));
+}
+
+/** A fork that was given no command since it left, and all of whose script `other` has too. */
+function addsNothing({ origin, written }: Branch, other: Branch): boolean {
+  if (!written || written.at !== origin.from?.at) return false;
+  const held = new Set(other.written?.journal.split('\n'));
+  return written.journal.split('\n').every(line => held.has(line) || /^(build|end) /.test(line));
 }
