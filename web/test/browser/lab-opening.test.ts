@@ -219,3 +219,24 @@ test('a text that is being changed is not written over, until another world is t
   await openSeed(tab, site, '4');
   expect(await edit()).toBe('ottla 1\nseed 4\n');
 });
+
+test('a text that is being written is there after Back and Forward, through worlds and homes', async () => {
+  const draft = () => tab.look(`return root.querySelector('#writing textarea').value`);
+  await tab.open(`${site.origin}/#lessons`);
+  await tab.has('.lessons');
+  await openLab(tab, site, await writeLink('ottla 1\nseed 1\n'));
+  await tab.has('.about', 'Seed 1');
+  await openLab(tab, site, await writeLink('ottla 1\nseed 2\n'));
+  await tab.has('.about', 'Seed 2');
+  await tab.click('.about details button');
+  await tab.fill('#writing textarea', '# mine');
+  await tab.look('history.back()');
+  await tab.has('.about', 'Seed 1');
+  expect(await draft()).toBe('# mine');
+  await tab.look('history.back()');
+  await tab.has('.lessons');
+  await tab.look('history.go(2)');
+  await tab.has('.about', 'Seed 2');
+  await tab.click('.about details button');
+  expect(await draft()).toBe('# mine');
+});
