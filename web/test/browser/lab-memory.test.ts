@@ -23,6 +23,8 @@ const NEARLY_FULL = `for (const name of ['instantiate', 'instantiateStreaming'])
     return made;
   };
 }`;
+const BEYOND_SCREEN = `const { top, bottom } = root.querySelector(of).getBoundingClientRect();
+  return Math.max(0, -top, bottom - innerHeight);`;
 
 describe.each(BROWSERS)('in %s', (_, start) => {
   let browser: Browser;
@@ -37,11 +39,12 @@ describe.each(BROWSERS)('in %s', (_, start) => {
     await tab.has('#now', '0.000000');
     await tab.tabTo('#transport-end');
     await tab.driver.press('Enter');
+    await tab.has('.alarm');
+    expect(await tab.look(BEYOND_SCREEN, '.alarm')).toBe(0);
     for (const [language, words] of Object.entries({ en: labEn, 'zh-Hans': labZhHans })) {
       await tab.choose('#language', language);
       await tab.has('.alarm', String(words['error.no-memory']));
       expect(await violations(tab)).toEqual([]);
-      await tab.look(`root.querySelector('.alarm').scrollIntoView({ block: 'center' })`);
       await tab.screenshot(`lab-memory-${language}`, false);
     }
     expect(tab.errors).toEqual([]);

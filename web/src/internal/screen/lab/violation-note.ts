@@ -1,6 +1,7 @@
 /** A broken invariant: when, which, what it says, and what was found instead. And an engine that stopped. */
 
 import { html, nothing } from 'lit';
+import type { Failure } from '../../failure.js';
 import { moment } from '../../lab/moment.js';
 import { text, textIfKnown } from '../../locale.js';
 import { failureWords, shownText } from '../fragments.js';
@@ -10,6 +11,15 @@ export class ViolationNote extends LabScreen {
   static override properties = { ...LabScreen.properties, reopen: { attribute: false } };
   /** Where more than the world has to begin again. */
   declare reopen: (() => void) | undefined;
+
+  #shown: Failure | undefined;
+
+  /** On a phone it lies below the screen, and the world would seem only to pause. The middle is clear of what sticks to the top. */
+  override updated(): void {
+    const failure = this.branch?.failure;
+    if (failure && failure !== this.#shown) this.querySelector('.alarm')?.scrollIntoView({ block: 'center' });
+    this.#shown = failure;
+  }
 
   override render() {
     const { branch } = this;
