@@ -48,6 +48,18 @@ test('on a phone, the controller’s badge is one line in Chinese, which has no 
   await tab.choose('#language', 'en');
 });
 
+test('on a phone, the hint below the button that writes begins at the left, though it is short in Chinese', async () => {
+  await tab.driver.resize(390, 800);
+  await show('hinted');
+  await tab.choose('#language', 'zh-Hans');
+  await tab.has('#write', '写入');
+  const left = (selector: string) => tab.look('return root.querySelector(of).getBoundingClientRect().left', selector);
+  const [hint, form] = [await left('#write-words'), await left('.write')];
+  await tab.screenshot('cluster-hint', false);
+  await tab.choose('#language', 'en');
+  expect(hint).toBe(form);
+});
+
 test('on a phone, that a record is not committed fits its cell', async () => {
   await tab.driver.resize(360, 780);
   await show('narrow');

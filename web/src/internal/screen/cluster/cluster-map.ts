@@ -146,7 +146,7 @@ export class ClusterMap extends Screen {
         />
         <button class="primary small" id="write" aria-describedby="write-words">${text('cluster.write')}</button>
       </form>
-      <span class="quiet-words" id="write-words">${text('cluster.write.words')} ${this.#stored?.topic === selected ? html`<strong>${text('cluster.write.last', this.#stored)}</strong>` : nothing}</span>`;
+      <p class="quiet-words" id="write-words">${text('cluster.write.words')} ${this.#stored?.topic === selected ? html`<strong>${text('cluster.write.last', this.#stored)}</strong>` : nothing}</p>`;
   }
 
   readonly #known: Known = {
