@@ -39,6 +39,12 @@ async function openFirst(): Promise<void> {
   await tab.has('#lesson-do:not(:disabled)');
 }
 
+async function takeStep(index: number, question: Lesson['question']): Promise<void> {
+  if (index === question.before) await tab.click('[name=lesson-answer]');
+  await tab.click('#lesson-do');
+  await tab.has(`.steps > :nth-child(${index + 1}) .seen`);
+}
+
 function words({ id }: Lesson, key: string, language: Language): string {
   return String(WORDS[language]![`lesson.${id}.${key}`]).replaceAll('`', '');
 }
@@ -101,14 +107,23 @@ test.each([
   const { steps, question } = LESSONS[number - 1]!;
   await tab.driver.resize(390, 800);
   await open(number, LANGUAGES[number % 2]!);
-  for (const index of steps.keys()) {
-    if (index === question.before) await tab.click('[name=lesson-answer]');
-    await tab.click('#lesson-do');
-    await tab.has(`.steps > :nth-child(${index + 1}) .seen`);
-  }
+  for (const index of steps.keys()) await takeStep(index, question);
   const isInSight = `const e = root.querySelector(of), { x, y, width, height } = e.getBoundingClientRect();
     return e.contains(root.elementFromPoint(x + width / 2, y + height / 2));`;
   await tab.until(`${selector} in sight`, isInSight, selector);
+  expect(await violations(tab)).toEqual([]);
+});
+
+test.each([2, 15])('on a phone, the long logs of lesson %i need no scrolling sideways', async number => {
+  const { steps, question } = LESSONS[number - 1]!;
+  const beyond = `return Math.max(...[...root.querySelectorAll('.log-map .scroll')].map(e => e.scrollWidth - e.clientWidth))`;
+  await tab.driver.resize(390, 800);
+  await open(number, LANGUAGES[number % 2]!);
+  for (const index of steps.keys()) {
+    await takeStep(index, question);
+    await tab.screenshot(`lesson-${number}-phone-step-${index + 1}`, false);
+    expect(await tab.look(beyond)).toBe(0);
+  }
   expect(await violations(tab)).toEqual([]);
 });
 

@@ -23,6 +23,8 @@ export class LogMap extends CoursePart {
     const { brokers } = this.course.branch.state;
     const partitions = partitionsIn(this.course.branch.state);
     const isMany = partitions.length >= MANY;
+    const isLong =
+      brokers.length === 1 && partitions.some(({ on }) => [...on.values()].some(({ logEnd }) => logEnd > CELLS_MIN));
     const controller = controllerOf(brokers);
     return html`
       <section class="card log-map" aria-labelledby="logs-title">
@@ -34,7 +36,7 @@ export class LogMap extends CoursePart {
               : nothing
           }
         </header>
-        <div class="logs ${isMany ? 'many' : ''}">
+        <div class="logs ${isMany ? 'many' : ''}" ?data-long=${isLong}>
           ${partitions.map(partition => this.#partition(partition, isMany ? CELLS_MIN_OF_MANY : CELLS_MIN))}
         </div>
         ${partitions.length === 0 ? html`<p class="empty">${text('lesson.logs.none')}</p>` : nothing}
