@@ -61,3 +61,15 @@ test('who mends everything is at the title', async () => {
   await tab.driver.press('Enter');
   await isAt('#screen-title');
 });
+
+test('who is on Kill of a broker that waits stays there when it begins to serve', async () => {
+  await tab.look(`for (const id of [1, 2, 3]) await ottla.cluster.killBroker(id)`);
+  await tab.click('#member-1 .primary');
+  await tab.has('#member-1 .member-state', 'waits for a controller');
+  await tab.tabTo('#member-1 .danger');
+  // So another serves before it does, and for a while it neither waits nor serves.
+  await tab.look(`for (const id of [2, 3]) await ottla.cluster.delayLink(1, id, 300)`);
+  await tab.look(`await Promise.all([2, 3].map(id => ottla.cluster.startBroker(id)))`);
+  await tab.has('#member-1[data-state=serving]');
+  await isAt('#member-1 .danger');
+});

@@ -55,6 +55,8 @@ export class ClusterMap extends Screen {
   protected override readonly refuge = REFUGE;
   /** What is being done to a broker. Only a kill overtakes a start. */
   readonly #orders = new Map<number, { verb: Verb }>();
+  /** Brokers that have waited for a controller and do not serve yet: their buttons stay for the moment in between. */
+  readonly #waited = new Set<number>();
   /** The partition that is asked about, as `topic-partition`. */
   #asked: string | undefined;
   readonly #inquiry = new Inquiry(() => this.requestUpdate());
@@ -251,14 +253,16 @@ export class ClusterMap extends Screen {
       >
         ${text(`cluster.${verb}`)}
       </button>`;
+    const { standings } = this.session.live;
+    if (isWaiting(broker, standings)) this.#waited.add(id);
+    if (state !== 'opening') this.#waited.delete(id);
     if (state === 'down') return button('start', 'primary');
-    // Stop is where Start was: a click too many there is a harmless one.
-    if (isWaiting(broker, this.session.live.standings))
-      return html`${button('stop', '', true)} ${button('kill', 'danger')}`;
-    if (state !== 'serving' && state !== 'paused') return nothing;
+    const isUp = state === 'serving' || state === 'paused';
+    if (!isUp && !this.#waited.has(id)) return nothing;
     const isInMemory = this.session.cluster?.storage === 'memory';
-    return html`${state === 'paused' ? this.#resumeButton(id) : button('stop', '')} ${button('kill', 'danger')}
-    ${chaosMenu(broker, this.session.live.standings, this.#chaos, isInMemory)}`;
+    // Stop is where Start was: a click too many there is a harmless one. One template, so that Kill keeps the focus.
+    return html`${state === 'paused' ? this.#resumeButton(id) : button('stop', '', !isUp)} ${button('kill', 'danger')}
+    ${isUp ? chaosMenu(broker, standings, this.#chaos, isInMemory) : nothing}`;
   }
 
   #resumeButton(broker: number) {
