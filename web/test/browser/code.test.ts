@@ -39,9 +39,12 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
     await tab.click('.code .primary');
     await tab.has('.said li', "topicName: 'greetings'");
     await note('Finished');
+    expect(await tab.text('.said')).not.toContain('ERROR');
+    await tab.screenshot('code-first');
     await tab.click('.examples button', 'Read as a group');
     await tab.click('.code .primary');
     for (const words of ['en Hello', 'fr Bonjour', 'zh 你好']) await tab.has('.said li', words);
+    expect(await tab.text('.said')).not.toContain('Topic creation errors');
     expect(await violations(tab)).toEqual([]);
     await tab.screenshot('code');
     await tab.click('.code .buttons button', 'Stop');

@@ -1,3 +1,12 @@
+/** kafkajs logs an ERROR for a topic that is not there yet, and for one that is made twice, though all goes well. */
+const MAKE_TOPIC = `// Makes the topic, unless there is one of that name.
+const admin = kafka.admin();
+await admin.connect();
+if (!(await admin.listTopics()).includes('greetings')) {
+  await admin.createTopics({ topics: [{ topic: 'greetings', numPartitions: 3 }] });
+}
+await admin.disconnect();`;
+
 /** Code for who has never written any against Kafka. In this order they tell a story. */
 export const EXAMPLES = [
   {
@@ -5,8 +14,10 @@ export const EXAMPLES = [
     source: `import { Kafka } from 'kafkajs';
 
 const kafka = new Kafka({ brokers: ['broker-1:9092'] });
-const producer = kafka.producer();
 
+${MAKE_TOPIC}
+
+const producer = kafka.producer();
 await producer.connect();
 const sent = await producer.send({
   topic: 'greetings',
@@ -26,12 +37,9 @@ await producer.disconnect();
 
 const kafka = new Kafka({ brokers: ['broker-1:9092'] });
 
-// Makes the topic, unless there is one of that name.
-const admin = kafka.admin();
-await admin.connect();
-await admin.createTopics({ topics: [{ topic: 'greetings', numPartitions: 3 }] });
-await admin.disconnect();
+${MAKE_TOPIC}
 
+// kafkajs logs an ERROR while a coordinator is not ready, and tries again.
 const consumer = kafka.consumer({ groupId: 'readers' });
 await consumer.connect();
 await consumer.subscribe({ topic: 'greetings', fromBeginning: true });
@@ -72,6 +80,7 @@ const producer = kafka.producer({
   maxInFlightRequests: 1,
 });
 
+// kafkajs logs an ERROR while a coordinator is not ready, and tries again.
 await producer.connect();
 for (const amount of [100, -1]) {
   const transaction = await producer.transaction();
