@@ -116,3 +116,13 @@ test('a fork without a command of its own is closed unasked, unless it is the la
   await lab.close(lab.branches[1]!);
   expect(lab.waiting?.branch).toBe(1);
 });
+
+test('a fork that has to go its way again says so, and no second one begins meanwhile', async () => {
+  await branch.command(KILL);
+  await lab.reopen();
+  const again: Promise<void>[] = [];
+  lab.watch(() => void (lab.isReplaying && again.length === 0 && again.push(lab.fork())));
+  await lab.fork();
+  await Promise.all(again);
+  expect([again.length, lab.branches.length, lab.isReplaying]).toEqual([1, 2, false]);
+});

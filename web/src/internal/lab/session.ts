@@ -42,6 +42,8 @@ export class LabSession extends Changing {
   /** What neither the address nor the tab holds. */
   lostOnReload: 'nothing' | 'work' | 'all' = 'nothing';
   isOpening = false;
+  /** A fork goes its way from the start, which takes as long as it did the first time. */
+  isReplaying = false;
   failure: Failure | undefined;
   /** For an answer: `discard` or `keep`. */
   waiting: Waiting | undefined;
@@ -126,11 +128,14 @@ export class LabSession extends Changing {
   /** Another course from here on: shown, and the one it left kept. */
   async fork(): Promise<void> {
     const from = this.current;
-    if (!from || this.branches.length >= BRANCHES_MAX) return;
+    if (!from || this.isReplaying || this.branches.length >= BRANCHES_MAX) return;
     try {
       await from.pause();
       const at = from.state.now;
-      const lab = await forkOf(this.door, from, this.text);
+      const lab = await forkOf(this.door, from, this.text ?? '', isReplaying => {
+        this.isReplaying = isReplaying;
+        this.changed();
+      });
       const origin = { number: ++this.#forks, from: { number: from.origin.number, at } };
       const branch = await Branch.of(lab, origin, from.recordedEnd);
       branch.written = { at: branch.state.now, journal: await lab.journal() };
@@ -243,9 +248,13 @@ export class LabSession extends Changing {
     this.#store();
     // They were of the world before.
     this.notices.forgetDone();
-    const isRefused = outlines.some(({ written }, at) => written !== branches[at]!.written);
-    if (isRefused) this.notices.failed(failureOf({ code: 'kept-refused' }));
-    else if (this.holdsWork) this.notices.say('notice.lab-restored');
+    const refused = outlines.filter(({ written }, at) => written !== branches[at]!.written);
+    if (refused.length > 0) {
+      // Nothing else has them any more.
+      this.draft = refused.map(({ written }) => written?.journal).join('\n');
+      this.draftOf = text;
+      this.notices.failed(failureOf({ code: 'kept-refused' }));
+    } else if (this.holdsWork) this.notices.say('notice.lab-restored');
     else this.notices.speak({ key: 'notice.lab-opened', of: { seed: this.current.state.seed } });
   }
 

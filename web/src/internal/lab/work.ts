@@ -56,7 +56,12 @@ async function openBranch(door: LabDoor, text: string, { origin, isChangedByHand
  * Stands where `from` does, without the commands that were given later; those of `text` stay. The engine's own fork leaves them
  * behind, unless they came back in a journal: then they are script to it, and the way is gone once more without them.
  */
-export async function forkOf(door: LabDoor, from: Branch, text = ''): Promise<RunningLab> {
+export async function forkOf(
+  door: LabDoor,
+  from: Branch,
+  text: string,
+  onReplay: (isUnderWay: boolean) => void,
+): Promise<RunningLab> {
   const { now, step } = from.state;
   // Sent together, so that nothing moves time in between.
   const [fork, journal] = await Promise.all([from.lab.fork(), from.lab.journal()]);
@@ -65,7 +70,12 @@ export async function forkOf(door: LabDoor, from: Branch, text = ''): Promise<Ru
   );
   if (!from.isChangedByHand || past === journal) return fork;
   await fork.close();
-  const lab = await door.open(past);
+  onReplay(true);
+  return replayed(door, past, step, now).finally(() => onReplay(false));
+}
+
+async function replayed(door: LabDoor, journal: string, step: number, now: number): Promise<RunningLab> {
+  const lab = await door.open(journal);
   try {
     // By steps first: it may stand between two things of one moment.
     if ((await lab.step(step)).now < now) await lab.seek(now);

@@ -247,7 +247,7 @@ export const labEn = {
 
   'error.bad-scenario': 'This is no scenario or journal that this engine can read.',
   'error.kept-refused':
-    'This engine cannot read some commands that the tab had kept. The branches that had them are open without your commands.',
+    'This engine cannot read some commands that the tab had kept. Their branches are open without your commands, whose text is under “Write a scenario” until the next reload.',
   'error.no-memory': 'This world goes no further in a tab. Its journal can still be saved.',
   'error.too-late': 'The time for faults is over in this world. Go back in time to break something.',
   'error.link-version': 'This link was made by a later version than this page. Nothing of it was opened.',

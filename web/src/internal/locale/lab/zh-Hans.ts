@@ -232,7 +232,8 @@ export const labZhHans: Record<keyof typeof labEn, Message> = {
   'notice.lab-link-shown': '浏览器不允许本页复制。链接已放在地址栏中。',
 
   'error.bad-scenario': '这不是当前引擎能读懂的场景或运行记录。',
-  'error.kept-refused': '当前引擎读不懂这个标签页保留的部分命令。相应的分支已打开，但没有恢复你执行的命令。',
+  'error.kept-refused':
+    '当前引擎读不懂这个标签页保留的部分命令。相应的分支已打开，但没有恢复你执行的命令；原文在“编写场景”中，再次刷新后即丢失。',
   'error.no-memory': '内存占用已达 1 GiB，这个世界无法在标签页中继续运行。它的运行记录仍然可以保存。',
   'error.too-late': '这个世界的故障期已经结束。请把时间调回去，再制造故障。',
   'error.link-version': '这个链接由比本页更新的版本生成，没有打开其中任何内容。',

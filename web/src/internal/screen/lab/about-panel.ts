@@ -34,6 +34,7 @@ export class AboutPanel extends LabScreen {
             <button class="small" id="link" @click=${this.#copy}>${text('about.link')}</button>
           </p>
         </header>
+        ${this.lab.isReplaying ? html`<p class="quiet-words">${text('open.opening')}</p>` : nothing}
         ${isFull ? html`<p class="quiet-words">${text('about.fork.full', { count: BRANCHES_MAX })}</p>` : nothing}
         ${this.lab.lostOnReload !== 'nothing' ? html`<p class="banner" role="note">${text(unkept, { save: text('about.save') })}</p>` : nothing}
         ${this.#notes(branch)}
