@@ -249,10 +249,11 @@ impl Invariants {
     fn on_event(&mut self, index: u32, server: &Server, traced: &Traced) {
         let (now, event) = (traced.at, &traced.event);
         let ghosts = &self.ghosts;
-        let led = |id| server.node.as_ref()?.topics()?.partitions.get(id).filter(|partition| partition.is_led());
+        let held = |id| server.node.as_ref()?.topics()?.partitions.get(id);
         let reach = |id| exchange::Reach {
             watermark: ghosts.get(&(index, id)).map_or(0, Ghost::high_watermark),
-            stored: led(id).map(|partition| partition.log().committed_end()),
+            stored: held(id).filter(|partition| partition.is_led()).map(|partition| partition.log().committed_end()),
+            is_replicated: held(id).and_then(|partition| partition.placement()).is_some_and(|it| it.replicas.len() > 1),
         };
         let result = self.exchanges.on_event(index, now, event, reach);
         self.expect(now, result);

@@ -64,6 +64,11 @@ fn a_topic_lies_where_its_assignment_says() {
 }
 
 #[test]
+fn a_leader_may_answer_alone_where_only_the_script_has_given_it_followers() {
+    ended("brokers 2\nvoters 1\nwait 6s\ncreate topic t assignment=1:2; expect ok\nproduce t k v acks=1; expect ok");
+}
+
+#[test]
 fn a_command_that_comes_when_healing_is_put_off_plays_again() {
     let mut first = world("seed 3\nduration 3s\nfaults none\nmessages.per.minute 1000000");
     first.run_until(Instant::from_millis(5_500));

@@ -57,6 +57,8 @@ pub(in crate::world::invariant) struct Reach {
     pub watermark: Offset,
     /// What storage has. `None`: the broker leads it no more, and may have cut it off since.
     pub stored: Option<Offset>,
+    /// A script's topic may lie on more brokers than the world's settings say.
+    pub is_replicated: bool,
 }
 
 /// What replicas change of how a request is answered.
@@ -158,9 +160,10 @@ impl Asked {
     /// The answer is decided.
     pub fn conclude(&mut self, at: Instant, replicas: Replicas, reach: impl Fn(TopicPartition) -> Reach) {
         self.concluded_at = Some(at);
-        let is_leaders_alone = replicas.are_several && matches!(self.wish, Wish::Produce { acks: 1, .. });
+        let asks_leader_alone = matches!(self.wish, Wish::Produce { acks: 1, .. });
         for kept in &mut self.kept {
-            let Reach { watermark, stored } = reach(kept.id);
+            let Reach { watermark, stored, is_replicated } = reach(kept.id);
+            let is_leaders_alone = asks_leader_alone && (replicas.are_several || is_replicated);
             kept.is_reached |= kept.end <= if is_leaders_alone { stored.unwrap_or(kept.end) } else { watermark };
         }
     }
