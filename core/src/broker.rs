@@ -182,8 +182,8 @@ impl Broker {
     }
 
     /// Topics that clients asked for and that the controller is to create.
-    pub fn take_wanted(&mut self) -> Vec<NewTopic> {
-        self.topics.take_wanted()
+    pub fn take_wanted(&mut self, brokers_expected: u16) -> Vec<NewTopic> {
+        self.topics.take_wanted(brokers_expected)
     }
 
     /// Whether a block of producer ids is to be asked for, which then ends in `on_producer_ids`.

@@ -354,6 +354,8 @@ impl Quorum {
             Ok(Said::SnapshotFetched { snapshot, size, position, bytes }) => {
                 self.on_snapshot_fetched(scene, from, SnapshotPiece { snapshot, size, position, bytes });
             }
+            // It has another disk than the voter of its id, and would say the same at once. It is reminded as all are who do not fetch.
+            Err(ErrorCode::InvalidVoterKey) if self.is_leader() => self.on_heard(from),
             Err(error) => {
                 self.on_snapshot_error(error);
                 self.links.rest(from, scene.now + RETRY_BACKOFF);

@@ -80,8 +80,8 @@ pub struct Membership {
     pub voters: Vec<BrokerId>,
     /// Those that have lost their log dirs.
     pub emptied: Vec<BrokerId>,
-    /// `process.roles`: whether it keeps partitions.
-    pub is_broker: bool,
+    /// `process.roles`: those that keep partitions.
+    pub brokers: Vec<BrokerId>,
 }
 
 impl Default for Options {

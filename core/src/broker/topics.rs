@@ -268,9 +268,9 @@ impl Topics {
         }
     }
 
-    /// What was wanted since this was called last.
-    pub fn take_wanted(&mut self) -> Vec<NewTopic> {
-        std::mem::take(&mut self.wanted).iter().map(|name| self.new_topic(name)).collect()
+    /// What was wanted since this was called last, in a cluster that is to have `brokers_expected` at least.
+    pub fn take_wanted(&mut self, brokers_expected: u16) -> Vec<NewTopic> {
+        std::mem::take(&mut self.wanted).iter().map(|name| self.new_topic(name, brokers_expected)).collect()
     }
 
     /// Names of topics that went since this was called last.
@@ -284,13 +284,13 @@ impl Topics {
             return self.want(name);
         }
         // Where it cannot be, whoever needs it asks again.
-        if let Ok(changes) = self.catalog.create_topic(turn.rng, &self.new_topic(name)) {
+        if let Ok(changes) = self.catalog.create_topic(turn.rng, &self.new_topic(name, 1)) {
             self.carry_out(turn, changes);
         }
     }
 
     /// A topic as it is created because somebody asked for it (`AutoTopicCreationManager.creatableTopic`).
-    pub fn new_topic(&self, name: &str) -> NewTopic {
+    pub fn new_topic(&self, name: &str, brokers_expected: u16) -> NewTopic {
         let new = NewTopic { name: name.to_owned(), partitions: -1, replication_factor: -1, ..NewTopic::default() };
         let config = &self.catalog.config;
         let (partitions, replicas, segment_bytes) = match name {
@@ -311,8 +311,8 @@ impl Topics {
             overrides.push(("unclean.leader.election.enable", "false".to_owned()));
         }
         let overrides = overrides.into_iter().map(|(name, value)| (name.to_owned(), value)).collect();
-        // Fewer replicas for a small cluster, not for one of which some are away: the topic is made once.
-        let brokers = self.catalog.told_brokers().len() as i16;
+        // Fewer replicas for a small cluster, not for one of which some are away or have yet to come: the topic is made once.
+        let brokers = self.catalog.told_brokers().len().max(brokers_expected.into()) as i16;
         NewTopic { partitions, replication_factor: replicas.min(brokers).max(1), overrides, ..new }
     }
 

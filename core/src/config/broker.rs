@@ -102,7 +102,7 @@ configs! { BrokerConfig;
     timestamp_after_max: Duration = "log.message.timestamp.after.max.ms", true, "3600000";
     /// Partitions of `__consumer_offsets`: as many coordinators share the groups.
     offsets_partitions: i32 = "offsets.topic.num.partitions", false, "50", positive;
-    /// Replicas of `__consumer_offsets`, where as many brokers are there.
+    /// Replicas of `__consumer_offsets`, unless the cluster is one of fewer brokers.
     offsets_replication_factor: i16 = "offsets.topic.replication.factor", false, "3", positive;
     /// `segment.bytes` of `__consumer_offsets`.
     offsets_segment_bytes: u32 = "offsets.topic.segment.bytes", false, "104857600", positive;
@@ -138,7 +138,7 @@ configs! { BrokerConfig;
     group_members_max: u32 = "group.max.size", false, "2147483647", positive;
     /// Partitions of `__transaction_state`: as many coordinators share the transactional ids.
     transactions_partitions: i32 = "transaction.state.log.num.partitions", false, "50", positive;
-    /// Replicas of `__transaction_state`, where as many brokers are there.
+    /// Replicas of `__transaction_state`, unless the cluster is one of fewer brokers.
     transactions_replication_factor: i16 = "transaction.state.log.replication.factor", false, "3", positive;
     /// `min.insync.replicas` of `__transaction_state`, as far as it has replicas.
     transactions_min_in_sync: u32 = "transaction.state.log.min.isr", false, "2", positive;

@@ -10,7 +10,7 @@ use crate::ids::*;
 ///
 /// Differs from Kafka, whose brokers say themselves on which disk a replica is (AssignReplicasToDirs). Here that is noted once
 /// it is in sync, or no replica has its old disk: an empty disk is not to lead as the last known while another has records, unless
-/// somebody asks for an unclean election.
+/// somebody asks for an unclean election. A topic that allows those gets one in the controller's next round, every five minutes.
 pub(super) fn moved(
     image: &Image,
     partition: &PartitionRegistration,

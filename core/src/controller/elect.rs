@@ -1,8 +1,12 @@
 //! Who leads: when brokers come and go, when somebody asks, and every now and then.
 
 use super::{
-    Controller, Decision, catalog::Refused, directories::moved, draft::Draft, image::PartitionRegistration,
-    partition_edit::Election,
+    Controller, Decision,
+    catalog::Refused,
+    directories::moved,
+    draft::Draft,
+    image::PartitionRegistration,
+    partition_edit::{Election, PartitionEdit},
 };
 use crate::{config::topic::TOPIC_NAME_BYTES_MAX, error::ErrorCode, ids::*, wire::limits::cut};
 
@@ -78,7 +82,7 @@ impl<A> Controller<A> {
                 break;
             }
             if let Some(edit) = draft.edit(id).filter(|edit| edit.election == Election::Unclean) {
-                draft.carry_out(edit);
+                draft.elect_anybody(edit);
             }
         }
         draft.decision(())
@@ -141,18 +145,26 @@ impl Draft<'_> {
             }
         };
         let Some(mut edit) = self.edit(id) else { return Err(none) };
-        edit.election = if kind == ElectionKind::Unclean { Election::Unclean } else { Election::Preferred };
+        let is_elected = match kind {
+            ElectionKind::Unclean => self.elect_anybody(edit),
+            ElectionKind::Preferred => {
+                edit.election = Election::Preferred;
+                self.carry_out(edit)
+            }
+        };
+        if is_elected { Ok(()) } else { Err(none) }
+    }
+
+    /// An unclean election that gives up waiting for the disks that have records, if none of them is there. False: nobody is.
+    fn elect_anybody(&mut self, mut edit: PartitionEdit) -> bool {
+        edit.election = Election::Unclean;
         if self.carry_out(edit.clone()) {
-            return Ok(());
+            return true;
         }
-        // Whoever asks for that gives up waiting for the disks that have records.
-        let is_unclean = kind == ElectionKind::Unclean;
-        let new_disk = moved(&self.image, edit.current(), &edit.replicas)
-            .into_iter()
-            .find(|(replica, _)| is_unclean && self.image.broker(*replica).is_some_and(|broker| broker.is_active()));
-        let Some((replica, directory)) = new_disk else { return Err(none) };
+        let mut on_new_disks = moved(&self.image, edit.current(), &edit.replicas).into_iter();
+        let Some((replica, directory)) = on_new_disks.find(|(id, _)| self.image.is_active(*id)) else { return false };
         edit.place(replica, directory);
-        if self.carry_out(edit) { Ok(()) } else { Err(none) }
+        self.carry_out(edit)
     }
 }
 

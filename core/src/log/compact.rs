@@ -9,7 +9,9 @@
 //! nothing at or beyond the last stable offset is touched.
 //!
 //! Differs from Kafka: a batch without records holds the place of those that are gone; a producer's last marker stays whole,
-//! where Kafka empties it; and with `max.compaction.lag.ms`, dirty segments from before a restart are overdue at once.
+//! where Kafka empties it; and with `max.compaction.lag.ms`, dirty segments from before a restart are overdue at once. Outside transactions
+//! the headers of a producer's last five batches stay, not only of its last: a new replica would refuse the retry of another,
+//! which is then written twice.
 
 mod filter;
 mod keys;

@@ -294,7 +294,7 @@ impl Log {
     }
 
     /// Appends a batch that has its offset, the log's end, and its epoch.
-    pub(super) fn append_placed(&mut self, turn: &mut Turn<'_>, dir: &mut LogDir, config: &TopicConfig, batch: &Batch) {
+    pub(crate) fn append_placed(&mut self, turn: &mut Turn<'_>, dir: &mut LogDir, config: &TopicConfig, batch: &Batch) {
         let header = *batch.header();
         let mut ops = Vec::with_capacity(4);
         if !self.has_metadata {

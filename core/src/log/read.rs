@@ -231,9 +231,12 @@ impl Log {
     }
 }
 
-/// Whether a reader who is given holes up to `sparse_to` finds one in the place of this batch.
+/// Whether a reader who is given holes up to `sparse_to` finds one in the place of this batch: a placeholder, or a header that is
+/// kept for its producer's sake.
 fn is_hole(header: &BatchHeader, sparse_to: Option<Offset>) -> bool {
-    header.is_placeholder() && sparse_to.is_some_and(|end| header.last_offset().saturating_add(1) < end)
+    header.record_count == 0
+        && !header.is_transactional()
+        && sparse_to.is_some_and(|end| header.last_offset().saturating_add(1) < end)
 }
 
 /// The whole batches of a loaded range, from the one that holds `from` on. Their CRCs are not checked; their offsets

@@ -175,7 +175,7 @@ impl Segment {
         self.state.has_records
     }
 
-    /// It holds nothing but placeholders. What compaction keeps of a producer's last batch has no records either, but a time.
+    /// It holds nothing but placeholders. What compaction keeps of a producer's last batches has no records either, but a time.
     pub fn is_emptied(&self) -> bool {
         !self.is_empty() && !self.has_records() && self.state.max_timestamp == Timestamp::NONE
     }

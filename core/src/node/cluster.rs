@@ -58,6 +58,8 @@ pub struct ClusterOptions {
     pub address: Address,
     /// `process.roles`: whether it keeps partitions. A voter is a controller too.
     pub is_broker: bool,
+    /// How many brokers the host starts. Internal topics wait for as many of them as they ask replicas for.
+    pub brokers_expected: u16,
     pub quorum: QuorumOptions,
     pub registration: RegistrationOptions,
     /// No two processes ever have one id (`ControllerOptions::ids_are_locked`).
@@ -83,6 +85,7 @@ impl ClusterOptions {
             peers: SortedMap::new(),
             address,
             is_broker: true,
+            brokers_expected: 1,
             quorum: QuorumOptions::default(),
             registration: RegistrationOptions::default(),
             ids_are_locked: false,

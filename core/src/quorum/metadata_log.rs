@@ -33,7 +33,7 @@ use crate::{
     config::TopicConfig,
     error::ErrorCode,
     ids::*,
-    log::{CommitOutcome, Cutting, DirState, FollowerBatches, Log, LogDir, Mark, Origin},
+    log::{CommitOutcome, Cutting, DirState, FollowerBatches, Log, LogDir, Mark},
     record::{Batch, BatchBuilder, Compression, internal::control::Voter},
     sorted::SortedMap,
     time::{Instant, Timestamp, sooner},
@@ -262,8 +262,8 @@ impl MetadataLog {
         placed.place(self.log.log_end_offset(), epoch);
         let is_control = placed.header().is_control();
         self.note_voters(&placed);
-        let appended = self.log.append(turn, dir, &self.config, epoch, (placed, Origin::Coordinator));
-        let end = appended.expect("a batch of the metadata log is smaller than its segments").last_offset + 1;
+        self.log.append_placed(turn, dir, &self.config, &placed);
+        let end = self.log.log_end_offset();
         self.step(turn, dir, |quorum, scene| quorum.on_appended(scene, epoch, end));
         if is_control {
             self.follow_voters(turn, dir);

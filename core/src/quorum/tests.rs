@@ -263,6 +263,27 @@ fn fetch(id: i32, offset: Offset) -> Question {
     Question::Fetch { epoch: 1, replica: key(id), from: LogPosition { epoch: 1, offset }, high_watermark: 0 }
 }
 
+/// It says so until an operator changes who votes.
+#[test]
+fn a_voter_on_another_disk_is_told_who_leads_only_as_often_as_one_that_does_not_fetch() {
+    let (mut rng, mut acts) = (Rng::new(1), Vec::new());
+    let mut scene = Scene { now: Instant(0), rng: &mut rng, acts: &mut acts };
+    let (mut quorum, mut told_at) = (leader(&mut scene), Vec::new());
+    while told_at.len() < 3 {
+        for act in std::mem::take(scene.acts) {
+            if let Act::Ask { to: to @ BrokerId(3), ask, question: Question::BeginQuorumEpoch { .. } } = act {
+                told_at.push(scene.now);
+                let answer = Answer { standing: quorum.standing(), said: Err(ErrorCode::InvalidVoterKey) };
+                quorum.on_answer(&mut scene, to, ask, answer);
+            }
+        }
+        assert!(quorum.is_leader(), "{told_at:?}");
+        scene.now = quorum.next_deadline().unwrap();
+        quorum.on_tick(&mut scene);
+    }
+    assert_eq!(told_at, [0, 1_000, 2_000].map(Instant::from_millis));
+}
+
 /// It would be kept, and spread, and no election could follow it.
 #[test]
 fn no_question_takes_a_member_to_the_last_epochs() {

@@ -155,6 +155,7 @@ fn cluster_options(id: BrokerId, swarm: &Swarm) -> ClusterOptions {
     let options = ClusterOptions::new(voters.collect(), peer_address(id));
     let is_old = Rng::new(swarm.seed ^ OLDER ^ id.0 as u64).below(4) == 0;
     let mut options = ClusterOptions {
+        brokers_expected: swarm.brokers as u16,
         snapshot_bytes: SNAPSHOT_BYTES,
         kraft_version_max: i16::from(!is_old),
         ids_are_locked: swarm.ids_are_locked,

@@ -108,7 +108,7 @@ impl Cluster {
             peers,
             voters: voting.map(|index| BrokerId(i32::from(index) + 1)).collect(),
             emptied: Vec::new(),
-            is_broker: true,
+            brokers: (1..=i32::from(brokers)).map(BrokerId).collect(),
         });
         let neighbours = Neighbours::default();
         let mut cluster = Self { seats: Vec::new(), brokers, program, neighbours, on_told, dir: shared };
@@ -125,8 +125,7 @@ impl Cluster {
             };
             let rack = racks.next().map(|rack| ("broker.rack".to_owned(), rack.clone()));
             let (port, configs) = (clients.address().port(), configs.iter().cloned().chain(rack).collect());
-            let membership = membership.clone().map(|membership| Membership { is_broker, ..membership });
-            let options = Options { id: BrokerId(id), port, storage, configs, membership };
+            let options = Options { id: BrokerId(id), port, storage, configs, membership: membership.clone() };
             cluster.seats.push(Seat { options, clients, _peers: peers, life: 0, state: State::Down });
         }
         cluster.begin(0..cluster.seats.len())?;

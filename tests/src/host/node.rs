@@ -25,13 +25,19 @@ pub(super) fn make(seed: Seed) -> impl Machine<Call = NodeCall, Answer = NodeAns
 }
 
 fn cluster_options(id: BrokerId, membership: Membership, properties: &[(String, String)]) -> Option<ClusterOptions> {
-    let Membership { peers, voters, emptied, is_broker, .. } = membership;
+    let Membership { peers, voters, emptied, brokers, .. } = membership;
     let (_, own) = peers.iter().find(|(peer, _)| *peer == id)?.clone();
     let voters = peers.iter().filter(|(peer, _)| voters.contains(peer)).cloned().collect();
     let peers = peers.into_iter().collect();
     // A node has one place, which starts no life of it before the last one ended; in files its log dir is locked too.
-    let mut options =
-        ClusterOptions { peers, emptied, is_broker, ids_are_locked: true, ..ClusterOptions::new(voters, own) };
+    let mut options = ClusterOptions {
+        peers,
+        emptied,
+        is_broker: brokers.contains(&id),
+        brokers_expected: brokers.len() as u16,
+        ids_are_locked: true,
+        ..ClusterOptions::new(voters, own)
+    };
     set_quorum(&mut options, properties);
     Some(options)
 }

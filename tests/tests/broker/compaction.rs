@@ -10,7 +10,7 @@ use kafka_wire::{
 use kafka_wire_core::{ApiVersion, KafkaDecode, KafkaEncode};
 use ottla_core::{
     effect::{Outcome, StorageError, StorageErrorKind},
-    record::{Batch, BatchBuilder, Compression},
+    record::{Batch, BatchBuilder, Compression, ProducerStamp},
     time::Timestamp,
 };
 
@@ -88,16 +88,22 @@ fn whichever_commit_of_a_compaction_fails_nothing_is_lost() {
 }
 
 /// A topic whose segments hold two batches each, of one record each. The cleaner has been over it.
-fn compacted(partitions: i32, keys: &[&str]) -> Driven<Node> {
+fn compacted(partitions: i32, keys: &[&str], producer: Option<i64>) -> Driven<Node> {
     let mut broker = start(configured(&[("log.cleaner.backoff.ms", "1000")]));
     broker.open(1);
     let configs = [("cleanup.policy", "compact"), ("segment.bytes", "160")];
     assert_eq!(frames::created(broker.ask(1, &frames::create_topic(1, "t", partitions, &configs))), 0);
     for partition in 0..partitions {
-        for key in keys {
+        for (key, base_sequence) in keys.iter().zip(0..) {
+            let stamp = producer.map(|producer_id| ProducerStamp {
+                producer_id,
+                producer_epoch: 0,
+                base_sequence,
+                is_transactional: false,
+            });
             let mut builder = BatchBuilder::new(Compression::None);
             builder.append(Timestamp(1_000), Some(key.as_bytes()), Some(b"v"), &[]);
-            let request = frames::produce(2, 1, "t", partition, &builder.finish(None).to_bytes());
+            let request = frames::produce(2, 1, "t", partition, &builder.finish(stamp).to_bytes());
             assert_eq!(frames::produced(broker.ask(1, &request)).error, 0);
         }
     }
@@ -118,17 +124,29 @@ fn given_from(broker: &mut Driven<Node>, offset: i64) -> Vec<(i64, i32)> {
 /// librdkafka takes ten answers without a record for an error, and kafka-go never gets past one.
 #[test]
 fn a_consumer_finds_holes_however_many_segments_they_span() {
-    let mut broker = compacted(1, &[&["first"][..], &["same"; 39], &["last"]].concat());
-    assert_eq!(
-        [0, 1, 17, 40].map(|offset| given_from(&mut broker, offset)),
-        [[(0, 1)], [(39, 1)], [(39, 1)], [(40, 1)]]
-    );
+    for producer in [None, Some(7)] {
+        let mut broker = compacted(1, &[&["first"][..], &["same"; 39], &["last"]].concat(), producer);
+        assert_eq!(
+            [0, 1, 17, 40].map(|offset| given_from(&mut broker, offset)),
+            [[(0, 1)], [(39, 1)], [(39, 1)], [(40, 1)]]
+        );
+    }
+}
+
+#[test]
+fn on_a_slow_disk_a_consumer_is_taken_as_far_through_holes_as_was_loaded() {
+    let mut broker = compacted(1, &[&["same"; 40][..], &["last"]].concat(), Some(7));
+    broker.hold();
+    broker.send(1, &frames::fetch(3, FetchFrom { wait: 0, ..from(36) }));
+    broker.wait(5_000);
+    broker.release();
+    assert_eq!(given(frames::fetched(broker.receive(1).unwrap()).records), [(37, 0)]);
 }
 
 /// P3: what lies behind holes counts as what lies right there.
 #[test]
 fn behind_holes_no_more_is_given_than_was_asked_for() {
-    let mut broker = compacted(20, &[&["same"; 20][..], &["last"]].concat());
+    let mut broker = compacted(20, &[&["same"; 20][..], &["last"]].concat(), None);
     for (bytes_max, least, most) in [(1 << 20, 20, 20), (400, 1, 6), (1, 1, 1)] {
         let mut request = FetchRequest::default();
         (request.replica_id, request.max_bytes, request.topics) = (-1, bytes_max, vec![FetchTopic::default()]);

@@ -160,12 +160,14 @@ fn node_options(options: &StartOptions, place: &Place) -> Result<NodeOptions, Re
     }
     let voters = (1..=i32::from(brokers)).map(BrokerId).map(|voter| (voter, address(voter, PEER_PORT)));
     let cluster = ClusterOptions {
+        brokers_expected: brokers,
         quorum: QUORUM,
         registration: REGISTRATION,
         // The cluster's lock is ours, and a seat has one broker at a time.
         ids_are_locked: true,
         emptied: place.emptied.iter().copied().map(BrokerId).collect(),
         idle_interval: IDLE_INTERVAL,
+        snapshot_bytes: SNAPSHOT_BYTES,
         ..ClusterOptions::new(voters.collect(), address(id, PEER_PORT))
     };
     Ok(NodeOptions { cluster_id: Some(place.cluster_id.clone()), cluster: Some(cluster), ..alone })
@@ -183,6 +185,8 @@ const QUORUM: QuorumOptions = QuorumOptions {
 };
 /// A tab that nobody works in writes next to nothing.
 const IDLE_INTERVAL: Duration = Duration::from_secs(30);
+/// Each start writes records for every partition, and reads all since the last snapshot: Kafka's 20 MiB would take seconds.
+const SNAPSHOT_BYTES: u64 = 1024 * 1024;
 const REGISTRATION: RegistrationOptions =
     RegistrationOptions { request_timeout: Duration::from_millis(1_000), retry: Duration::from_millis(20) };
 

@@ -137,7 +137,7 @@ impl Topics {
         if may_create && self.catalog.image().is_some() {
             self.want(name);
         } else if may_create {
-            let new = self.new_topic(name);
+            let new = self.new_topic(name, 1);
             // Why it cannot be is told to nobody: the client asks again, and finds nothing.
             match self.catalog.create_topic(turn.rng, &new) {
                 Ok(created) => changes.extend(created),

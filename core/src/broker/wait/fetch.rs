@@ -4,6 +4,8 @@
 #[cfg(test)]
 mod tests;
 
+use std::time::Duration;
+
 use bytes::Bytes;
 use kafka_wire::FetchRequest;
 
@@ -30,6 +32,10 @@ use crate::{
     trace::{Event, event::WaitReason},
     turn::Turn,
 };
+
+/// So long after its time a Fetch still reads on through holes. Then it gives the last as a batch without records: a reader who
+/// timed out would begin at the first again.
+const HOLES_PATIENCE: Duration = Duration::from_secs(5);
 
 #[derive(Clone, Debug, Default)]
 pub(in crate::broker) struct FetchWaits {
@@ -278,9 +284,10 @@ impl FetchWaits {
         for ColdFetch { fetching, found, is_stale, .. } in done {
             let ask = fetching.ask;
             turn.note(Event::RequestReleased { request: ask.request, expired });
+            let reads_on = !found.cold.is_empty() && turn.now.monotonic < fetching.deadline + HOLES_PATIENCE;
             let handled = match expired {
                 false if is_stale => self.look(turn, topics, fetching),
-                false if !found.cold.is_empty() => self.load(turn, topics, fetching, found),
+                false if reads_on => self.load(turn, topics, fetching, found),
                 _ => self.reply(turn, topics, fetching, found),
             };
             if !matches!(handled, Handled::Parked) {

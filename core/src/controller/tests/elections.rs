@@ -349,6 +349,22 @@ fn an_empty_disk_leads_where_somebody_asks_for_an_unclean_election() {
 }
 
 #[test]
+fn an_empty_disk_leads_by_the_round_where_the_topic_allows_unclean_elections() {
+    let mut cluster = Cluster::of(3);
+    let topics = [("lax", &[1, 2][..]), ("strict", &[1, 2]), ("wider", &[1, 2, 3])];
+    let topics = topics.map(|(name, replicas)| cluster.assigned(name, &[replicas]));
+    [3, 2, 1].into_iter().for_each(|id| cluster.fence(id));
+    cluster.unfence(3);
+    cluster.renew_disk(2);
+    for name in ["lax", "wider"] {
+        cluster.set(ConfigResource::topic(name), "unclean.leader.election.enable", "true").unwrap();
+    }
+    let due = cluster.controller.elect_uncleanly();
+    cluster.carry_out(due);
+    assert_eq!(topics.map(|topic| cluster.state(topic, 0).0), [Some(2), None, Some(3)]);
+}
+
+#[test]
 fn a_round_of_elections_goes_on_until_none_is_left() {
     let mut cluster = Cluster::with(|options| options.config.broker_session_timeout = i32::MAX as _);
     (1..=2).for_each(|id| cluster.join(id));

@@ -28,6 +28,8 @@ pub(super) struct Filter {
     in_transaction: SortedSet<ProducerId>,
     /// Of each producer the epoch, and where its last batch ends if it sent one in that.
     producers: SortedMap<ProducerId, (ProducerEpoch, Option<Offset>)>,
+    /// Where the batches end that producers may send again, and by which a leader knows that.
+    repeatable: SortedSet<Offset>,
     now: Timestamp,
     /// Until when tombstones stay that are seen for the first time.
     horizon: Timestamp,
@@ -41,12 +43,14 @@ impl Filter {
         let last = |(id, entry): (ProducerId, &crate::log::producer_state::ProducerEntry)| {
             (id, (entry.epoch, entry.batches.back().map(|batch| batch.last_offset)))
         };
+        let repeatable = log.producers().iter().flat_map(|(_, entry)| &entry.batches);
         Self {
             keys: Keys::new(key_bytes_max),
             known_to: 0,
             aborted: aborted.map(|one| ((one.producer_id, one.first_offset), one.last_offset)).collect(),
             in_transaction: SortedSet::new(),
             producers: log.producers().iter().map(last).collect(),
+            repeatable: repeatable.map(|batch| batch.last_offset).collect(),
             now,
             horizon,
             effort: 0,
@@ -90,9 +94,11 @@ impl Filter {
         if header.is_transactional() {
             self.in_transaction.insert(header.producer_id);
         }
-        let is_last = self.is_last_of_producer(header);
+        // T1: a replica may have nothing else to know them by. What is of a transaction was answered before that ended.
+        let is_repeatable = !header.is_transactional() && self.repeatable.contains(&header.last_offset());
+        let is_needed = is_repeatable || self.is_last_of_producer(header);
         if header.record_count == 0 {
-            return Ok(if is_last { Left::All } else { Left::Nothing });
+            return Ok(if is_needed { Left::All } else { Left::Nothing });
         }
         let (mut kept, effort_before) = (Vec::new(), self.effort);
         if !self.is_aborted(header) {
@@ -110,7 +116,7 @@ impl Filter {
         }
         match kept.is_empty() {
             // Its sequence is what the next one has to follow (T08).
-            true if is_last => Ok(Left::Part(batch.with_only(&[], None)?)),
+            true if is_needed => Ok(Left::Part(batch.with_only(&[], None)?)),
             true => Ok(Left::Nothing),
             false => {
                 if header.compression()? != Compression::None {

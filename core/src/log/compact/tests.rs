@@ -256,25 +256,24 @@ fn a_record_without_a_value_stays_for_a_while() {
     broker.assert_whole();
 }
 
-/// T08 (KAFKA-5490): what it sends next has to follow that.
+/// T08 (KAFKA-5490): what it sends next has to follow the last. T1: it may send any of them again.
 #[test]
-fn of_each_producer_the_last_batch_stays_without_its_records() {
+fn of_each_producer_the_last_five_batches_stay_without_their_records() {
     let mut broker = Broker::new();
-    broker.put(&[("a", Some("1"))], stamp(5, 0));
-    broker.put(&[("a", Some("2"))], stamp(5, 1));
+    (0..7).for_each(|sequence| _ = broker.put(&[("a", Some("1"))], stamp(5, sequence)));
     (0..9).for_each(|_| _ = broker.put(&[("a", Some("a value that fills segments"))], None));
     broker.compact().unwrap();
     let batches = broker.batches();
     let of_producer: Vec<_> = batches.iter().map(Batch::header).filter(|header| header.producer_id == 5).collect();
-    assert_eq!(of_producer.len(), 1);
-    assert_eq!((of_producer[0].record_count, of_producer[0].base_sequence + of_producer[0].last_offset_delta), (0, 1));
+    let left = Vec::from_iter(of_producer.iter().map(|header| (header.record_count, header.base_sequence)));
+    assert_eq!(left, [2, 3, 4, 5, 6].map(|sequence| (0, sequence)));
     // Nothing is left but the batches.
     let gone: Vec<_> = broker.world.disk.names().into_iter().filter(|name| name.ends_with(".snapshot")).collect();
     let remove: Vec<_> = gone.into_iter().map(|file| WriteOp::Remove { file }).collect();
     broker.world.disk.commit(&remove, true).unwrap();
     let mut reopened = broker.reopened();
-    assert_eq!(reopened.log.producers().get(5).unwrap().batches.back().unwrap().last_sequence, 1);
-    reopened.put(&[("a", Some("3"))], stamp(5, 2));
+    assert_eq!(reopened.log.producers().get(5).unwrap().batches.back().unwrap().last_sequence, 6);
+    reopened.put(&[("a", Some("3"))], stamp(5, 7));
 }
 
 /// T09 (KAFKA-14055).

@@ -138,7 +138,7 @@ impl Cluster {
 
     /// Sends on what clients asked of the controller, which is elsewhere.
     pub(super) fn forward(&mut self, turn: &mut Turn<'_>, broker: &mut Broker) -> bool {
-        let wanted = broker.take_wanted();
+        let wanted = broker.take_wanted(self.options.brokers_expected);
         if !wanted.is_empty() {
             self.have_created(turn, broker, &wanted);
         }

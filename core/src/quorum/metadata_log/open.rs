@@ -14,8 +14,8 @@ use crate::{
 };
 
 /// Segments of the metadata log (`metadata.log.segment.bytes`). Not Kafka's gigabyte: a snapshot frees whole ones only, and they may be
-/// in memory. The largest batch fits.
-const SEGMENT_BYTES: u32 = 16 * 1024 * 1024;
+/// in memory, or in a tab. A larger batch has one to itself.
+const SEGMENT_BYTES: u32 = 1024 * 1024;
 
 /// What recovery found of a member.
 #[derive(Clone, Debug)]

@@ -29,9 +29,9 @@ pub struct BrokerArguments {
     /// Those that have lost their log dirs
     #[arg(long, value_name = "ID")]
     emptied: Vec<i32>,
-    /// It votes and keeps no partitions
-    #[arg(long)]
-    is_controller: bool,
+    /// Those that keep partitions
+    #[arg(long = "broker", value_name = "ID")]
+    brokers: Vec<i32>,
     /// Where the members reach each other, itself among them
     #[arg(long = "peer", value_name = "ID@HOST:PORT", value_parser = peer)]
     peers: Vec<(BrokerId, Address)>,
@@ -67,32 +67,26 @@ impl BrokerArguments {
         for (name, value) in &options.configs {
             add("--config", format!("{name}={value}").into());
         }
-        if let Some(Membership { cluster_id, peers, voters, emptied, is_broker }) = &options.membership {
+        if let Some(Membership { cluster_id, peers, voters, emptied, brokers }) = &options.membership {
             add("--cluster-id", cluster_id.into());
-            for id in voters {
-                add("--voter", id.to_string().into());
-            }
-            for id in emptied {
-                add("--emptied", id.to_string().into());
+            for (name, ids) in [("--voter", voters), ("--emptied", emptied), ("--broker", brokers)] {
+                ids.iter().for_each(|id| add(name, id.to_string().into()));
             }
             for (id, Address { host, port }) in peers {
                 add("--peer", format!("{id}@{host}:{port}").into());
-            }
-            if !is_broker {
-                line.push("--is-controller".into());
             }
         }
         line
     }
 
     pub fn options(self) -> Options {
-        let Self { id, port, data, configs, cluster_id, voters, emptied, is_controller, peers } = self;
+        let Self { id, port, data, configs, cluster_id, voters, emptied, brokers, peers } = self;
         let membership = cluster_id.map(|cluster_id| Membership {
             cluster_id,
             peers,
             voters: voters.into_iter().map(BrokerId).collect(),
             emptied: emptied.into_iter().map(BrokerId).collect(),
-            is_broker: !is_controller,
+            brokers: brokers.into_iter().map(BrokerId).collect(),
         });
         Options { id: BrokerId(id), port, storage: StorageOption::Files(data), configs, membership }
     }
@@ -123,9 +117,14 @@ mod tests {
         };
         let voters = vec![BrokerId(1), BrokerId(2)];
         // An id may begin with a dash.
-        let broker =
-            Membership { cluster_id: "-x_".to_owned(), peers, voters, emptied: vec![BrokerId(1)], is_broker: true };
-        let controller = Membership { is_broker: false, ..broker.clone() };
+        let broker = Membership {
+            cluster_id: "-x_".to_owned(),
+            peers,
+            voters,
+            emptied: vec![BrokerId(1)],
+            brokers: vec![BrokerId(2)],
+        };
+        let controller = Membership { brokers: vec![BrokerId(1)], ..broker.clone() };
         let member = |membership| Options { membership: Some(membership), ..alone.clone() };
         for options in [member(broker), member(controller), alone.clone()] {
             let line = Line::try_parse_from(BrokerArguments::write(&options)).unwrap_or_else(|why| panic!("{why}"));

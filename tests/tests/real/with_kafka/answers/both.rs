@@ -67,7 +67,7 @@ static CLUSTER: LazyLock<SocketAddr> = LazyLock::new(|| {
         peers: vec![(BrokerId(1), address)],
         voters: vec![BrokerId(1)],
         emptied: Vec::new(),
-        is_broker: true,
+        brokers: vec![BrokerId(1)],
     };
     start(Options { membership: Some(membership), ..Options::default() })
 });

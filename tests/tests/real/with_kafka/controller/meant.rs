@@ -21,7 +21,7 @@ pub enum Meant {
     /// These three: `controller/directories.rs`.
     WhoIsInSyncIsOnItsNewDisk,
     WithAllDisksLostItBeginsAnew,
-    AnOperatorMayElectANewDisk,
+    AnUncleanElectionMayTakeANewDisk,
     /// This and those below: `controller/partition_edit.rs`.
     WhoIsMovedAwayIsNotEligible,
     ALastLeaderThatIsMovedAwayIsPassedOver,
@@ -37,7 +37,7 @@ impl Meant {
         Self::PartitionZeroLowersNoMinimum,
         Self::WhoIsInSyncIsOnItsNewDisk,
         Self::WithAllDisksLostItBeginsAnew,
-        Self::AnOperatorMayElectANewDisk,
+        Self::AnUncleanElectionMayTakeANewDisk,
         Self::WhoIsMovedAwayIsNotEligible,
         Self::ALastLeaderThatIsMovedAwayIsPassedOver,
         Self::NobodyIsNoLastLeader,
@@ -60,7 +60,7 @@ impl Meant {
             }
             let is_new = ours.leader.is_some_and(|leader| new_disk(step, before, leader) == ours.directory(leader));
             if kind == "1" && error == Some(ErrorCode::EligibleLeadersNotAvailable) && is_new {
-                return Some(Self::AnOperatorMayElectANewDisk);
+                return Some(Self::AnUncleanElectionMayTakeANewDisk);
             }
         }
         let has_thrown = error == Some(ErrorCode::UnknownServerError) || theirs.contains("is not assigned to this");
@@ -122,6 +122,11 @@ impl Meant {
     ) -> Option<Self> {
         let is_moved = |replica: &BrokerId| new_disk(step, before, *replica) == ours.directory(*replica);
         let is_as_theirs = |replica: &BrokerId| ours.directory(*replica) == theirs.directory(*replica);
+        if step.request == "elect-uncleanly" {
+            let leader = ours.leader.filter(|leader| is_moved(leader) && step.after.is_active(*leader))?;
+            let is_met = ours.replicas.iter().all(|replica| *replica == leader || is_as_theirs(replica));
+            return (is_met && theirs.leader.is_none()).then_some(Self::AnUncleanElectionMayTakeANewDisk);
+        }
         if !step.request.starts_with("alter") {
             let may_lead = ours.leader.is_none_or(|leader| step.after.is_active(leader));
             return (theirs.leader.is_none() && may_lead && ours.replicas.iter().all(is_moved))

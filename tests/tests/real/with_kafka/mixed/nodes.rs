@@ -99,7 +99,7 @@ impl Nodes {
                 peers,
                 voters,
                 emptied: Vec::new(),
-                is_broker: true,
+                brokers: OURS.into_iter().chain([THEIR_BROKER]).map(|id| BrokerId(id as i32)).collect(),
             }),
         };
         let on_ready = Box::new(move |result| _ = ready.send(result));
