@@ -110,6 +110,7 @@ impl Cluster {
                 Err(why) => return Err(why),
                 Ok(cluster) => {
                     cluster.keep_room().await;
+                    cluster.dismiss_members().await;
                     return Ok(cluster);
                 }
             }
@@ -185,6 +186,7 @@ impl Cluster {
             let _ = delete_all(&[shelf::reserve_name(self.name())]).await;
         }
         self.keep_room().await;
+        self.dismiss_members().await;
         Ok(())
     }
 

@@ -4,6 +4,7 @@ use std::{pin::Pin, rc::Rc, time::Duration};
 
 use gloo_timers::future::sleep;
 use ottla_core::{
+    config::topic::OFFSETS_TOPIC,
     effect::{NodeCall, StorageErrorKind},
     host::Storage,
     ids::Offset,
@@ -60,6 +61,8 @@ pub enum Question {
     Ready,
     /// Answered once readers find all that was acknowledged, as far as it leads and knows leaders, or soon without it.
     Settled,
+    /// Whether there ever was a group.
+    HasOffsetsTopic,
     /// Answered once its log dir is offline, with the reason; with nothing if it is ended before. Refused if it ends by itself.
     Offline,
     /// A clean shutdown, answered once it is over. `with_all`: others are not to lead first what it leads.
@@ -180,6 +183,11 @@ impl Broker {
                 Question::Committed => to_js(&Committed::of(&broker.look())),
                 Question::Ready => broker.ready().await.map(|()| JsValue::UNDEFINED)?,
                 Question::Settled => broker.settled().await.into(),
+                Question::HasOffsetsTopic => broker
+                    .look()
+                    .topics()
+                    .is_some_and(|topics| topics.catalog.topic_named(OFFSETS_TOPIC).is_some())
+                    .into(),
                 Question::Offline => broker.offline().await?.map_or(JsValue::UNDEFINED, |why| word(why).into()),
                 Question::Stop { with_all } => {
                     let how = if with_all { NodeCall::StopWithAll } else { NodeCall::Stop };

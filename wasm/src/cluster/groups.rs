@@ -1,8 +1,8 @@
 //! Groups, as an administrator learns of them: every broker lists those that it coordinates.
 
-use std::time::Duration;
+use std::{pin::pin, time::Duration};
 
-use futures::FutureExt;
+use futures::{FutureExt, future::select};
 use gloo_timers::future::sleep;
 use ottla_core::{
     client::{
@@ -17,26 +17,54 @@ use ottla_core::{
 use ottla_js::error::Refusal;
 
 use super::{Cluster, Told};
-use crate::convert::{self, GroupView};
+use crate::{
+    broker,
+    convert::{self, GroupView},
+    together,
+};
 
 /// A coordinator that has died has a successor, which has loaded its groups, within that time.
 const PATIENCE: Duration = Duration::from_secs(5);
 const REST: Duration = Duration::from_millis(250);
+/// So much longer a start may take for the members of the last life. Who is left then goes when its session is over.
+const DISMISSAL: Duration = Duration::from_secs(3);
 
 impl Cluster {
     /// Refuses while a coordinator is missing: its groups would be taken for gone. Those that move just
     /// then may be listed by nobody.
     pub async fn groups(&self) -> Told {
+        Ok(convert::groups(&self.groups_where(|_| true).await?))
+    }
+
+    /// Sends all members away, as an operator may. Only before anybody can connect: those that a start finds have ended with
+    /// their tab, and would keep their partitions from new ones for a whole session.
+    pub(super) async fn dismiss_members(&self) {
+        let dismissal = async {
+            let seats = self.0.seats().ok().filter(|_| !self.is_read_only())?;
+            let told = together::all(seats.iter().map(|seat| seat.ask(broker::Question::HasOffsetsTopic))).await;
+            told.iter().flatten().find(|has| has.is_truthy())?;
+            for view in self.groups_where(|group| group.state != "Empty").await.ok()? {
+                for found in view.group.members {
+                    let member = GroupMember { group: view.id.clone(), id: found.id, epoch: -1, instance: None };
+                    let _ = self.ask(Question::LeaveGroup { coordinator: view.coordinator, member }, None).await;
+                }
+            }
+            Some(())
+        };
+        select(pin!(dismissal), sleep(DISMISSAL)).await;
+    }
+
+    async fn groups_where(&self, is_meant: fn(&ListedGroup) -> bool) -> Result<Vec<GroupView>, Refusal> {
         let mut over = sleep(PATIENCE);
         loop {
-            match self.groups_now().await {
+            match self.groups_now(is_meant).await {
                 Err(why) if why.retriable && (&mut over).now_or_never().is_none() => sleep(REST).await,
                 told => return told,
             }
         }
     }
 
-    async fn groups_now(&self) -> Told {
+    async fn groups_now(&self, is_meant: fn(&ListedGroup) -> bool) -> Result<Vec<GroupView>, Refusal> {
         let Reply::Metadata(metadata) = self.ask(Question::Metadata { topics: None, create: false }, None).await?
         else {
             return Err(Refusal::closed());
@@ -56,7 +84,7 @@ impl Cluster {
                 Err(why) if leads(Some(broker.id)) => return Err(why),
                 _ => continue,
             };
-            for group in listed {
+            for group in listed.into_iter().filter(is_meant) {
                 match self.look_at(broker.id, group, &partitions).await {
                     Ok(view) => groups.push(view),
                     Err(why) if why.retriable => return Err(why),
@@ -65,7 +93,7 @@ impl Cluster {
                 }
             }
         }
-        Ok(convert::groups(&groups))
+        Ok(groups)
     }
 
     async fn look_at(

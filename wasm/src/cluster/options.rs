@@ -1,5 +1,7 @@
 //! What a cluster is started with, as the page gives it.
 
+use std::time::Duration;
+
 use ottla_core::config::BrokerConfig;
 use ottla_js::error::Refusal;
 use serde::Deserialize;
@@ -109,6 +111,11 @@ impl StartOptions {
             // Messages within a page take microseconds, and whoever has killed a broker waits for the next leader.
             broker_session_timeout: 1_500,
             broker_heartbeat_interval: 300,
+            // A tab starts often and lives for minutes (decision 41).
+            offsets_partitions: 6,
+            transactions_partitions: 6,
+            offsets_retention_check: Duration::from_secs(60),
+            transactional_id_expiration_check: 60_000,
             ..BrokerConfig::default()
         };
         for (name, value) in &self.config.0 {

@@ -26,7 +26,8 @@ export interface ClusterOptions {
   workers?: 'each' | 'one';
   /**
    * Broker configs by Kafka's names. 'log.flush.interval.messages' is '1' in a tab unless it is given: what is
-   * acknowledged is as durable as `durability` says.
+   * acknowledged is as durable as `durability` says. The topics of groups and transactions have 6 partitions each, not 50.
+   * 'log.retention.ms' and 'offsets.retention.minutes' are Kafka's seven days, and count while the tab is closed.
    */
   config?: Record<string, string>;
   wasm?: URL | string | WebAssembly.Module | BufferSource;

@@ -31,5 +31,6 @@ export const storageEn = {
   'storage.copy.words': 'Its topics and records are deleted from this browser. The cluster of this tab stays as it is.',
   'storage.words.memory':
     'An export keeps this cluster as a file. An import needs the browser’s storage, which this cluster runs without.',
-  'storage.words': 'Records are stored unencrypted, for every page of this site to see.',
+  'storage.words':
+    'Records are stored unencrypted, for every page of this site to see. As in Kafka, records and the offsets of unused groups go after seven days by default.',
 } as const;

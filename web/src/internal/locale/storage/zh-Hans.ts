@@ -32,5 +32,6 @@ export const storageZhHans: Record<keyof typeof storageEn, Message> = {
   'storage.copy.title': '删除副本 {name}？',
   'storage.copy.words': '它的主题和消息会从这个浏览器中删除。本标签页的集群保持不变。',
   'storage.words.memory': '导出可将这个集群保存为文件。导入需要浏览器的存储，而这个集群没有使用它。',
-  'storage.words': '消息以未加密的形式存储，本站的每个页面都能看到。',
+  'storage.words':
+    '消息以未加密的形式存储，本站的每个页面都能看到。与 Kafka 一样，消息和闲置消费者组的位移默认在七天后删除。',
 };
