@@ -94,7 +94,7 @@ describe.each(BROWSERS)('in %s', (_, start) => {
     await reloadWith('kill', 'kilt');
     await tab.has('#slider, #open-failure');
     expect(await tab.text('.lab-state')).toContain('Seed 7');
-    expect(await tab.look(`document.querySelector('#writing textarea').value`)).toContain('kilt');
+    expect(await tab.look(`return root.querySelector('#writing textarea').value`)).toContain('kilt');
     for (const language of LANGUAGES) {
       await tab.choose('#language', language);
       await tab.has('.notice', String(WORDS[language]['error.kept-refused']));
