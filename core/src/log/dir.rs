@@ -444,11 +444,13 @@ impl LogDir {
         if let Some((bytes, mark)) = self.lost_catalog.take() {
             self.enqueue([WriteOp::Put { file: layout::CATALOG.into(), bytes }], mark, true);
         }
-        if std::mem::take(&mut self.has_removed_logs) {
+        let has_removed_logs = std::mem::take(&mut self.has_removed_logs);
+        if has_removed_logs {
             self.barrier();
         }
-        if self.is_log_starts_dirty && !cuts.is_empty() {
-            // A log that begins anew may begin earlier than it did. No recovery point may still promise what lies between.
+        if self.is_log_starts_dirty && (has_removed_logs || !cuts.is_empty()) {
+            // A log that begins anew may begin earlier than it did, and what is left of a removed one seems to begin at 0. No
+            // recovery point may still promise what lies between.
             self.queue_recovery_points();
             self.barrier();
         }

@@ -53,6 +53,25 @@ fn begun_anew(prepare: impl Fn(&mut Follower) -> i64) -> impl Iterator<Item = Wo
     })
 }
 
+/// A member of a cluster opens every log that it finds, before it knows which were moved away.
+#[test]
+fn a_log_that_was_being_removed_can_be_opened() {
+    for (seed, call) in (0..20).flat_map(|seed| (0..4).map(move |call| (seed, call))) {
+        let mut follower = filled(seed);
+        let start = follower.log.log_end_offset();
+        follower.give(batch(1, 9_000, follower.world.now.wall));
+        follower.settle();
+        follower.log.raise_start(&mut follower.world.turn(), &mut follower.dir, start);
+        follower.checkpoint();
+        follower.world.fault = Some((follower.world.calls + call, Fault::Crash(false)));
+        follower.log.clone().remove(&mut follower.world.turn(), &mut follower.dir);
+        follower.settle();
+        follower.world.fault = None;
+        let opened = follower.world.open(|_| listed()).expect("power stays on");
+        assert_eq!(opened.err().map(|refused| refused.why), None, "seed {seed}, call {call}");
+    }
+}
+
 #[test]
 fn a_log_that_begins_anew_further_on_has_no_transaction_open() {
     let prepare = |follower: &mut Follower| {
