@@ -63,6 +63,7 @@ impl History {
             active: active.clone(),
             lag_max: LAG_MAX,
             fetch_bytes_max: 1 << 20,
+            has_room: true,
             throttle: ThrottleRates::default(),
         };
         self.partitions.set_peers(&mut self.around.turn(), peers);
