@@ -111,7 +111,8 @@ fn members_are_given_what_the_java_client_gives_them() {
             assert_eq!(words[..2], [&member.id, &hex::encode(member.write())]);
             let mut theirs = read_assignment(&hex::decode(words[2]).unwrap()).unwrap();
             let mut ours = ours.clone();
-            (ours.sort(), theirs.sort());
+            ours.sort();
+            theirs.sort();
             moved += usize::from(ours != member.owned);
             if ours != theirs {
                 wrong.push(format!("{index} {:?} {}: {ours:?} and not {theirs:?}", generation.assignor, member.id));

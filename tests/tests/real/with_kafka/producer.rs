@@ -48,7 +48,7 @@ struct Made {
 
 fn record(rng: &mut Rng, topic: &str, key: Option<u64>) -> ProducerRecord {
     let mut bytes = |below: u64| Content::Bytes((0..rng.below(below)).map(|_| (rng.next_u64() % 7) as u8).collect());
-    let (key, value) = (key.map_or(Content::Null, |below| bytes(below)), bytes(600));
+    let (key, value) = (key.map_or(Content::Null, &mut bytes), bytes(600));
     let value = if rng.below(20) == 0 { Content::Null } else { value };
     let header = |index| Header {
         key: format!("header {index}").into(),
@@ -108,7 +108,8 @@ fn theirs(cases: &[Case]) -> (Vec<Made>, BTreeMap<String, String>) {
             continue;
         }
         if what == "topic" {
-            (all.push(Made::default()), switched = 1);
+            all.push(Made::default());
+            switched = 1;
             continue;
         }
         let made: &mut Made = all.last_mut().unwrap();

@@ -142,13 +142,17 @@ fn rustfmt(_: &Toolbox, _: Effort) -> Result<Vec<Command>, String> {
 
 /// The linked wasm-bindgen is large: the daily loop does not compile it.
 fn clippy(_: &Toolbox, effort: Effort) -> Result<Vec<Command>, String> {
-    let mut command = run::cargo(&["clippy", "--workspace", "--all-targets"]);
-    command.args(WITHOUT_BROWSERS);
-    if effort == Effort::Fast {
-        command.args(["--exclude", "xtask-page"]);
-    }
-    command.args(rust::lint_level());
-    Ok(vec![command])
+    let of = |targets| {
+        let mut command = run::cargo(&["clippy", "--workspace", targets]);
+        command.args(WITHOUT_BROWSERS);
+        if effort == Effort::Fast {
+            command.args(["--exclude", "xtask-page"]);
+        }
+        command.args(rust::lint_level());
+        command
+    };
+    // All targets are only those that `cargo test` runs by itself.
+    Ok(vec![of("--all-targets"), of("--test=real")])
 }
 
 fn clippy_for_wasm(_: &Toolbox, _: Effort) -> Result<Vec<Command>, String> {

@@ -339,7 +339,8 @@ fn alter_whole(both: &mut Both, prefix: &str) {
     for version in Api::AlterConfigs.served() {
         let name = format!("{prefix}-{version}");
         both.create(&name, 1, &[("segment.bytes", "2000000")]);
-        let cases: &[(&str, i8, &str, &[(&str, Option<&str>)])] = &[
+        type Configs<'a> = &'a [(&'a str, Option<&'a str>)];
+        let cases: &[(&str, i8, &str, Configs<'_>)] = &[
             ("one", TOPIC, &name, &[("retention.ms", Some("7"))]),
             ("others", TOPIC, &name, &[("retention.bytes", Some("7")), ("compression.type", Some("zstd"))]),
             ("no value", TOPIC, &name, &[("retention.ms", None)]),

@@ -84,7 +84,8 @@ fn partitions_move_or_are_refused() {
 fn reassign(both: &mut Both, name: &str) {
     both.create(name, 2, &[]);
     for version in Api::AlterPartitionReassignments.served() {
-        let cases: &[(&str, &str, &[(i32, Option<&[i32]>)])] = &[
+        type Moves<'a> = &'a [(i32, Option<&'a [i32]>)];
+        let cases: &[(&str, &str, Moves<'_>)] = &[
             ("where it is", name, &[(0, Some(&[1]))]),
             ("nowhere", name, &[(0, Some(&[]))]),
             ("to nobody", name, &[(0, Some(&[2])), (1, Some(&[-1]))]),

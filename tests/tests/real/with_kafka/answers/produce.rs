@@ -159,7 +159,7 @@ fn only_wrong_for_us() -> Vec<(&'static str, Bytes, ErrorCode)> {
         ("snappy that is none", but(|batch| batch.attributes = 2), ErrorCode::InvalidRecord),
         ("lz4 that is none", but(|batch| batch.attributes = 3), ErrorCode::InvalidRecord),
         ("zstd that is none", but(|batch| batch.attributes = 4), ErrorCode::InvalidRecord),
-        ("an id without epoch", good().from_producer(77, -1, 0).bytes(), ErrorCode::InvalidRecord),
+        ("an id without epoch", good().by_producer(77, -1, 0).bytes(), ErrorCode::InvalidRecord),
     ]
 }
 
@@ -349,7 +349,7 @@ fn sequences_are_checked() {
             let batch = batch_at(1_000, &values);
             let request = |side: &Side| {
                 let id = ids[usize::from(side.name == "ours")];
-                producing("sequences", partition, batch.clone().from_producer(id, epoch, sequence).bytes())
+                producing("sequences", partition, batch.clone().by_producer(id, epoch, sequence).bytes())
             };
             both.ask_settled(what, 12, request, settle_produced);
         };
@@ -389,7 +389,7 @@ fn the_first_batch_of_a_log_may_have_any_sequence() {
     let errors = [&mut both.kafka, &mut both.ours].map(|side| {
         let id = side.init_producer();
         [1, 0].map(|sequence| {
-            let batch = batch_at(1_000, &[b"one"]).from_producer(id, 0, sequence);
+            let batch = batch_at(1_000, &[b"one"]).by_producer(id, 0, sequence);
             let answer = side.ask(12, &producing("overtaken", 0, batch.bytes())).answer().expect("an answer");
             answer.responses[0].partition_responses[0].error_code
         })
@@ -407,7 +407,7 @@ fn sequences_go_round() {
             let values = vec![&b"value"[..]; count];
             let request = |side: &Side| {
                 let id = ids[usize::from(side.name == "ours")];
-                producing("round", 0, batch_at(1_000, &values).from_producer(id, 0, sequence).bytes())
+                producing("round", 0, batch_at(1_000, &values).by_producer(id, 0, sequence).bytes())
             };
             both.ask_settled(what, 12, request, settle_produced);
         };
@@ -425,19 +425,19 @@ fn producers_that_are_wrong() {
         both.create("producers", 1, &[]);
         let good = || batch_at(1_000, &[b"one", b"two"]);
         for (what, batch) in [
-            ("an id nobody gave", good().from_producer(123_456_789, 0, 0)),
-            ("an id without sequence", good().from_producer(78, 0, -1)),
-            ("a sequence without id", good().from_producer(-1, -1, 0)),
-            ("an epoch without id", good().from_producer(-1, 0, -1)),
-            ("a negative id", good().from_producer(-2, 0, 0)),
-            ("a transaction", good().from_producer(79, 0, 0).with(|batch| batch.attributes = 1 << 4)),
-            ("a control batch", good().from_producer(80, 0, 0).with(|batch| batch.attributes = 3 << 4)),
+            ("an id nobody gave", good().by_producer(123_456_789, 0, 0)),
+            ("an id without sequence", good().by_producer(78, 0, -1)),
+            ("a sequence without id", good().by_producer(-1, -1, 0)),
+            ("an epoch without id", good().by_producer(-1, 0, -1)),
+            ("a negative id", good().by_producer(-2, 0, 0)),
+            ("a transaction", good().by_producer(79, 0, 0).with(|batch| batch.attributes = 1 << 4)),
+            ("a control batch", good().by_producer(80, 0, 0).with(|batch| batch.attributes = 3 << 4)),
         ] {
             let records = batch.bytes();
             produce(both, what, 12, ("producers", 0), &records);
         }
         let two = [1, 2].map(|value| {
-            good().from_producer(81, 0, value * 2 - 2).with(|batch| {
+            good().by_producer(81, 0, value * 2 - 2).with(|batch| {
                 batch.records[0] = record(0, &[value as u8]);
             })
         });

@@ -73,7 +73,7 @@ pub fn batch_at(timestamp: i64, values: &[&[u8]]) -> Batch {
 
 impl Batch {
     /// From a producer with an id.
-    pub fn from_producer(mut self, id: i64, epoch: i16, sequence: i32) -> Self {
+    pub fn by_producer(mut self, id: i64, epoch: i16, sequence: i32) -> Self {
         (self.producer_id, self.producer_epoch, self.base_sequence) = (id, epoch, sequence);
         self
     }

@@ -132,7 +132,8 @@ fn topics_are_created_where_the_client_says() {
     compare(|both| {
         for version in Api::CreateTopics.served() {
             let name = format!("created-assigned-{version}");
-            let cases: &[(&str, i32, i16, &[(i32, &[i32])])] = &[
+            type Assignments<'a> = &'a [(i32, &'a [i32])];
+            let cases: &[(&str, i32, i16, Assignments<'_>)] = &[
                 ("two", -1, -1, &[(0, &[1]), (1, &[1])]),
                 ("with a number", 1, -1, &[(0, &[1])]),
                 ("with a factor", -1, 1, &[(0, &[1])]),

@@ -67,7 +67,7 @@ pub(super) fn ending(id: &str, producer: i64, epoch: i16, committed: bool) -> En
 }
 
 pub(super) fn producing(id: Option<&str>, producer: i64, epoch: i16, sequence: i32) -> ProduceRequest {
-    let batch = batch_at(1_000, &[b"one"]).from_producer(producer, epoch, sequence);
+    let batch = batch_at(1_000, &[b"one"]).by_producer(producer, epoch, sequence);
     let records = batch.with(|batch| batch.attributes = 1 << 4).bytes();
     with(|request: &mut ProduceRequest| {
         (request.transactional_id, request.acks, request.timeout_ms) = (id.map(text), -1, 10_000);
@@ -180,7 +180,7 @@ fn mark(both: &mut Both) {
     both.ask("its records", 11, |side| producing(Some("marked"), id(side), 1, 0));
     let outside = |side: &Side| {
         let mut request = producing(None, id(side), 1, 1);
-        let batch = batch_at(1_000, &[b"two"]).from_producer(id(side), 1, 1);
+        let batch = batch_at(1_000, &[b"two"]).by_producer(id(side), 1, 1);
         request.topic_data[0].partition_data[0].records = Some(batch.bytes());
         request
     };

@@ -105,7 +105,7 @@ impl History {
         }
         let mut name = None;
         if let Some(producer) = self.producers.get_mut(self.rng.below(6) as usize) {
-            batch = batch.from_producer(producer.id, producer.epoch, producer.sequence);
+            batch = batch.by_producer(producer.id, producer.epoch, producer.sequence);
             (name, batch.attributes) = (producer.name, producer.name.map_or(0, |_| TRANSACTIONAL));
             producer.sequence += batch.count;
         }

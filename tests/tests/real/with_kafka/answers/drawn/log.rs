@@ -41,7 +41,7 @@ impl Log {
         let producer = talk.rng.one_of(&[0, 0, 1]);
         let sent @ (epoch, sequence, count) = self.next_of(talk, producer);
         let (first, value) = (TIME + 100 * talk.rng.below(8) as i64, vec![b'.'; talk.rng.one_of(&[1, 100, 1_500])]);
-        let mut batch = batch_at(first, &vec![&*value; count as usize]).from_producer(producer as i64, epoch, sequence);
+        let mut batch = batch_at(first, &vec![&*value; count as usize]).by_producer(producer as i64, epoch, sequence);
         batch
             .records
             .iter_mut()
