@@ -97,7 +97,7 @@ class Node {
         peers.add(id);
         peers.forEach(peer -> line.addAll(List.of("--peer", peer + "@127.0.0.1:" + port("peers", peer))));
         configs.forEach(config -> line.addAll(List.of("--config", config)));
-        if (isController) line.add("--is-controller");
+        if (!isController) line.addAll(List.of("--broker", "" + id));
         return line;
     }
 
