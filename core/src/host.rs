@@ -46,7 +46,8 @@ const STRETCH: Duration = Duration::from_millis(10);
 /// What may be relied on, however much more a backend gives:
 /// - The ops of a commit apply in order, commits in the order of the calls, and their results come in that order.
 /// - After a commit's `Ok` every later `load` and `list` sees it; with `sync`, it and everything before it is durable.
-/// - What was committed and synced is there after storage is closed and opened again.
+/// - What was committed and synced is there after storage is closed and opened again. What is found then is durable before
+///   anything that is committed after it.
 /// - After a crash each file holds a prefix of what was appended to it, its end possibly torn, files independent of each
 ///   other; a `Truncate`, `Rename`, `Remove` or `Put` that was not synced may be undone.
 /// - A `Rename` is atomic: a crash leaves the old name or the new one. A `Put` is all or nothing.

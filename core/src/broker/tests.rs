@@ -157,6 +157,7 @@ impl TestBroker {
         let answered = self.turn_with_waits(|topics, waits, turn| match loaded {
             Ok(bytes) => {
                 topics.dir.on_loaded(turn, io, &bytes);
+                topics.partitions.on_loaded(turn, &mut topics.dir, io, Some(&bytes));
                 let mut released = waits.fetch.on_loaded(turn, topics, io, &bytes);
                 released.extend(waits.list_offsets.on_loaded(turn, topics, &mut waits.unpacking, io, Some(&bytes)));
                 released
@@ -193,7 +194,11 @@ impl TestBroker {
     }
 
     pub fn append_uncommitted(&mut self, topic: TopicId, partition: PartitionIndex, timestamps: &[i64]) {
-        let batch = batch(timestamps);
+        self.append_batch(topic, partition, batch(timestamps));
+    }
+
+    /// Storage does not have it yet.
+    pub fn append_batch(&mut self, topic: TopicId, partition: PartitionIndex, batch: Batch) {
         self.turn(|topics, turn| {
             let id = TopicPartition { topic, partition };
             let request = turn.next_request();

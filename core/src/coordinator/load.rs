@@ -85,7 +85,7 @@ impl<S: Shard> Loader<S> {
     pub fn on_loaded(&mut self, now: Instant, bytes: Option<&Bytes>) {
         let Some((_, range)) = self.load.take() else { return };
         let frame = bytes.ok_or(ErrorCode::KafkaStorageError).and_then(|bytes| Log::cut(&range, bytes.clone()));
-        let is_taken = frame.is_ok_and(|frame| self.take(&frame).is_ok());
+        let is_taken = frame.is_ok_and(|frame| !frame.is_empty() && self.take(&frame).is_ok());
         self.next_at = if is_taken { now } else { now + REST };
     }
 

@@ -178,9 +178,11 @@ impl Compaction {
         Step::Working
     }
 
-    /// Its load ended. `None`: it failed.
-    pub fn on_loaded(&mut self, dir: &mut LogDir, bytes: Option<&Bytes>) -> Step {
+    /// Its load ended. `None`: the log is gone, the load failed.
+    pub fn on_loaded(&mut self, dir: &mut LogDir, log: Option<&Log>, bytes: Option<&Bytes>) -> Step {
         self.load = None;
+        // A file that was cut meanwhile would look damaged.
+        let bytes = bytes.filter(|_| log.is_some_and(|log| log.has_segments(&self.segments)));
         match bytes.is_some_and(|bytes| self.take(dir, bytes.clone())) {
             true => Step::Working,
             false => self.give_up(dir, bytes.is_some()),

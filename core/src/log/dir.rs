@@ -104,6 +104,8 @@ pub struct LogDir {
     cuts: SortedMap<FileName, Cut>,
     /// The latest catalog that did not get to storage, and who waits for it.
     lost_catalog: Option<(Bytes, Option<Mark>)>,
+    /// Logs whose `partition.metadata` is to be written though nothing is appended.
+    owed_metadata: SortedSet<TopicPartition>,
     /// The clean-shutdown marker is queued: nothing of the dir's own follows it.
     is_closing: bool,
     /// Loads in flight and the bytes they asked for.
@@ -120,6 +122,7 @@ pub struct LogDir {
     /// Logs were removed. The documents may forget them only once a catalog without them is durable: until then a
     /// crash brings them back.
     has_removed_logs: bool,
+    unused_rewrites: u32,
     /// Committed, but not yet known to be durable.
     committed: SortedMap<TopicPartition, Offset>,
     durable: SortedMap<TopicPartition, Offset>,
@@ -150,6 +153,7 @@ impl LogDir {
             removed: SortedMap::new(),
             cuts: SortedMap::new(),
             lost_catalog: None,
+            owed_metadata: SortedSet::new(),
             is_closing: false,
             loads: SortedMap::new(),
             hot: HotBudget::default(),
@@ -160,6 +164,7 @@ impl LogDir {
             is_log_starts_dirty: false,
             is_log_start_awaited: false,
             has_removed_logs: false,
+            unused_rewrites: 0,
             committed: SortedMap::new(),
             durable: SortedMap::new(),
             points_written: None,
@@ -207,11 +212,14 @@ impl LogDir {
             return;
         }
         for op in ops {
-            if !self.cuts.is_empty() || (!self.garbage.is_empty() && self.uses_name_of_garbage(&op)) {
-                self.queue_own_work();
-            }
             if matches!(&op, WriteOp::Put { file, .. } if &**file == layout::CATALOG) {
                 self.lost_catalog = None;
+                if self.has_removed_logs {
+                    // It may give the name of a removed log to another topic. Whose the files are has to be durable by then.
+                    self.barrier();
+                }
+            } else if !self.cuts.is_empty() || (!self.garbage.is_empty() && self.uses_name_of_garbage(&op)) {
+                self.queue_own_work();
             }
             self.queued_bytes += self.back().push(op);
         }
@@ -282,7 +290,10 @@ impl LogDir {
                     self.committed.insert(*id, *end);
                     self.logs_since_checkpoint.insert(*id);
                 }
-                Mark::LogStart(id, start) => _ = self.durable_log_starts.insert(*id, *start),
+                Mark::LogStart(id, start) => {
+                    // It may have begun anew since, and earlier.
+                    self.durable_log_starts.insert(*id, *start.min(self.log_starts.get(id).unwrap_or(start)));
+                }
                 _ => {}
             }
         }
@@ -349,7 +360,9 @@ impl LogDir {
     }
 
     /// A partition that moves away and back has a new log under the same id, perhaps before the old one's commits are done.
-    pub(super) fn remove_log(&mut self, id: TopicPartition) {
+    pub(super) fn remove_log(&mut self, id: TopicPartition, rewrites: u32) {
+        self.unused_rewrites = self.unused_rewrites.max(rewrites + 1);
+        self.owed_metadata.remove(&id);
         let in_flight = self.in_flight.iter_mut().map(|in_flight| &mut in_flight.work);
         in_flight.chain(&mut self.queue).for_each(|work| work.forget(id));
         if let Some(points) = &mut self.points_written {
@@ -364,6 +377,11 @@ impl LogDir {
         self.durable_log_starts.remove(&id);
         self.high_watermarks.cut(id, 0);
         self.compacted.cut(id, 0);
+    }
+
+    /// More `Log::rewrites` than any removed log had. A new one begins there: what is being loaded may be of one that had its name.
+    pub(super) fn unused_rewrites(&self) -> u32 {
+        self.unused_rewrites
     }
 
     fn back(&mut self) -> &mut Gathered {
@@ -454,11 +472,17 @@ impl LogDir {
             self.queue_recovery_points();
             self.barrier();
         }
+        self.queue_owed_metadata(&garbage);
         self.queue_log_starts();
         self.queue_recovery_points();
         self.queue_noted();
+        if has_removed_logs {
+            // Their files may go later, when there is nothing queued to sync by.
+            self.barrier();
+        }
         self.queue_cuts(cuts);
         self.garbage = garbage;
         self.queue_garbage();
+        self.queue_owed_metadata(&SortedSet::new());
     }
 }

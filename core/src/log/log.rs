@@ -72,11 +72,13 @@ pub struct Log {
     pub(super) sealed: VecDeque<Arc<Segment>>,
     pub(super) active: Segment,
     pub(super) epochs: LeaderEpochs,
+    /// A failed commit may have lost their document, and left one with epochs that are cut off. The next append brings it along.
+    pub(super) are_epochs_unsure: bool,
     pub(super) producers: ProducerState,
     /// Offsets of the snapshot files there are, rising.
     pub(super) snapshots: Vec<Offset>,
-    /// One of them that a failed commit may have lost.
-    pub(super) unsure_snapshot: Option<Offset>,
+    /// Those of them that failed commits may have lost.
+    pub(super) unsure_snapshots: Vec<Offset>,
     pub(super) hot: Hot,
     /// Appends that are not committed, oldest first.
     pub(super) pending: VecDeque<Pending>,
@@ -110,7 +112,7 @@ impl Log {
         let name = layout::partition_dir(topic, id.partition);
         dir.add_log(id, name.clone(), 0, 0);
         turn.note(Event::LogCreated { topic: id.topic, partition: id.partition });
-        Self::from_parts(LogParts {
+        let empty = Self::from_parts(LogParts {
             id,
             log_start: 0,
             log_end: 0,
@@ -120,19 +122,15 @@ impl Log {
             producers: ProducerState::new(dir.options().producer_expiration),
             snapshots: Vec::new(),
             has_metadata: false,
-        })
+        });
+        Self { rewrites: dir.unused_rewrites(), ..empty }
     }
 
     /// A log that begins behind 0 is found again, though there is nothing in it: no offset is given twice (R10).
     pub(super) fn keep_start(&self, dir: &mut LogDir) {
         if !self.has_metadata && self.log_start > 0 {
-            dir.enqueue([self.metadata()], None, true);
+            dir.owe_metadata(self.id);
         }
-    }
-
-    fn metadata(&self) -> WriteOp {
-        let bytes = checkpoint::write_topic_id(self.id.topic);
-        WriteOp::Put { file: layout::path(&self.dir, LogFile::PartitionMetadata), bytes }
     }
 
     /// A log as it is on storage, all of it committed.
@@ -147,9 +145,10 @@ impl Log {
             sealed: parts.segments.into_iter().map(Arc::new).collect(),
             active,
             epochs: parts.epochs,
+            are_epochs_unsure: false,
             producers: parts.producers,
             snapshots: parts.snapshots,
-            unsure_snapshot: None,
+            unsure_snapshots: Vec::new(),
             hot: Hot::default(),
             pending: VecDeque::new(),
             swap: None,
@@ -298,7 +297,7 @@ impl Log {
         let header = *batch.header();
         let mut ops = Vec::with_capacity(4);
         if !self.has_metadata {
-            ops.push(self.metadata());
+            ops.push(metadata_document(&self.dir, self.id.topic));
         }
         let mut pending =
             Pending { end: 0, segment: self.active.mark(), has_rolled: false, has_begun_epoch: false, producer: None };
@@ -364,8 +363,10 @@ impl Log {
 
     fn begin_epoch(&mut self, turn: &mut Turn<'_>, epoch: LeaderEpoch, ops: &mut Vec<WriteOp>) -> bool {
         let has_begun = self.epochs.assign(epoch, self.log_end);
-        if has_begun {
+        if std::mem::take(&mut self.are_epochs_unsure) || has_begun {
             ops.push(self.epochs_document());
+        }
+        if has_begun {
             let (topic, partition) = (self.id.topic, self.id.partition);
             turn.note(Event::LeaderEpochRaised { topic, partition, epoch, offset: self.log_end });
         }
@@ -416,10 +417,15 @@ impl Log {
         let segments = self.segments().flat_map(Segment::files);
         let snapshots = self.snapshots.iter().map(|offset| layout::path(&self.dir, LogFile::Snapshot(*offset)));
         let documents = [LogFile::LeaderEpochs, LogFile::PartitionMetadata].map(|file| layout::path(&self.dir, file));
-        let compacted = if let Some(Swap::Naming { file, .. }) = &self.swap { Some(file.clone()) } else { None };
+        let compacted = self.swap.as_ref().map_or_else(Vec::new, Swap::unnamed_files);
         dir.retire_log(self.dir.clone(), segments.chain(snapshots).chain(documents).chain(compacted).collect());
         dir.free_hot(self.hot.cost());
-        dir.remove_log(self.id);
+        dir.remove_log(self.id, self.rewrites);
         turn.note(Event::LogRemoved { topic: self.id.topic, partition: self.id.partition });
     }
+}
+
+/// `partition.metadata` in the directory `dir`.
+pub(super) fn metadata_document(dir: &str, topic: TopicId) -> WriteOp {
+    WriteOp::Put { file: layout::path(dir, LogFile::PartitionMetadata), bytes: checkpoint::write_topic_id(topic) }
 }

@@ -8,7 +8,7 @@ use super::{
     producer_state::ProducerUndo,
     segment::{Segment, SegmentMark},
 };
-use crate::{effect::FileName, ids::Offset, trace::Event, turn::Turn};
+use crate::{ids::Offset, trace::Event, turn::Turn};
 
 /// How to take one append back while it is not committed.
 #[derive(Clone, Debug)]
@@ -67,9 +67,13 @@ impl Log {
         self.log_end = self.committed_end;
         dir.free_hot(self.hot.truncate(self.log_end));
         self.snapshots.retain(|offset| *offset <= self.committed_end);
-        self.unsure_snapshot = self.snapshots.last().copied().filter(|offset| *offset == self.committed_end);
+        if self.snapshots.last() == Some(&self.log_end) && !self.unsure_snapshots.contains(&self.log_end) {
+            self.unsure_snapshots.push(self.log_end);
+        }
+        self.are_epochs_unsure = true;
         if self.log_start > self.log_end {
-            self.restart_at_log_start(turn, dir);
+            // The start was moved beyond what could be kept: nothing is left but the offset to go on from.
+            self.restart(turn, dir, self.log_start);
         }
         self.keep_start(dir);
         if self.log_end != from {
@@ -77,15 +81,5 @@ impl Log {
             let (topic, partition) = (self.id.topic, self.id.partition);
             turn.note(Event::LogTruncated { topic, partition, from, to: self.log_end });
         }
-    }
-
-    /// The log's start was moved beyond what could be kept: nothing is left but the offset to go on from.
-    fn restart_at_log_start(&mut self, turn: &mut Turn<'_>, dir: &mut LogDir) {
-        let gone: Vec<FileName> = self.segments().flat_map(Segment::files).collect();
-        dir.retire(gone);
-        self.sealed.clear();
-        self.active = Segment::new(&self.dir, self.log_start, turn.now.wall);
-        dir.free_hot(self.hot.truncate(0));
-        (self.log_end, self.committed_end) = (self.log_start, self.log_start);
     }
 }

@@ -187,11 +187,6 @@ impl Log {
             || range.below > self.log_end
     }
 
-    /// What was loaded of it may be of another file than the range was of.
-    pub fn is_stale(&self, range: &ColdRange) -> bool {
-        self.is_swapping() || self.rewrites != range.rewrites
-    }
-
     /// What a loaded range holds of what was asked of `read`. Where that is nothing but holes it is the last of them, for
     /// `ColdRange::goes_on_at`.
     ///

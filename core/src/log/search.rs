@@ -45,6 +45,10 @@ impl Log {
                 return Ok(found);
             }
             next = header.last_offset() + 1;
+            if next >= range.below {
+                // From here on the file may hold what was cut off.
+                break;
+            }
         }
         // Nothing whole was loaded: the file ended early or is gone, and asking again would go round for ever.
         if next == range.from {

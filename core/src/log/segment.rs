@@ -175,7 +175,7 @@ impl Segment {
         self.state.has_records
     }
 
-    /// It holds nothing but placeholders. What compaction keeps of a producer's last batches has no records either, but a time.
+    /// Compaction has left no record of it: only placeholders, and the headers of producers' last batches.
     pub fn is_emptied(&self) -> bool {
         !self.is_empty() && !self.has_records() && self.state.max_timestamp == Timestamp::NONE
     }

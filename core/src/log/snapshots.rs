@@ -19,7 +19,7 @@ impl Log {
         if self.snapshots.last() != Some(&self.log_end) {
             self.snapshots.push(self.log_end);
         }
-        self.unsure_snapshot.take_if(|offset| *offset == self.log_end);
+        self.unsure_snapshots.retain(|offset| *offset < self.log_end && self.snapshots.contains(offset));
         WriteOp::Put {
             file: layout::path(&self.dir, LogFile::Snapshot(self.log_end)),
             bytes: self.producers.snapshot(),
@@ -28,12 +28,13 @@ impl Log {
 
     /// Queues a snapshot, so that a start need not read what lies before it, and the removal of those that nothing will go back to.
     pub(crate) fn checkpoint(&mut self, dir: &mut LogDir, high_watermark: Offset) {
-        let mut ops = Vec::new();
-        if self.snapshots.last() != Some(&self.log_end) || self.unsure_snapshot == Some(self.log_end) {
-            ops.push(self.snapshot());
-        }
+        // Not by the one that is written now: the removals may be done without it.
         let point = dir.recovery_point(self.id);
         let (for_cut, for_start) = (self.snapshot_up_to(point.min(high_watermark)), self.snapshot_up_to(point));
+        let mut ops = Vec::new();
+        if self.snapshots.last() != Some(&self.log_end) || self.unsure_snapshots.contains(&self.log_end) {
+            ops.push(self.snapshot());
+        }
         for offset in std::mem::take(&mut self.snapshots) {
             // It serves a cut once the segments before it are gone.
             let is_for_later = offset > for_cut && self.segment_of(offset).base_offset() == offset;
@@ -46,9 +47,15 @@ impl Log {
         dir.enqueue(ops, None, false);
     }
 
+    /// Those that the log can be read on from, rising. What came after an older one is not all there any more.
+    pub(super) fn serving_snapshots(&self) -> impl Iterator<Item = Offset> {
+        let first = self.segment_of(0).base_offset();
+        self.snapshots.iter().copied().filter(move |offset| *offset >= first)
+    }
+
     /// The newest that is there for certain; 0 without one.
     fn snapshot_up_to(&self, most: Offset) -> Offset {
-        let serves = |offset: &Offset| *offset <= most && Some(*offset) != self.unsure_snapshot;
+        let serves = |offset: &Offset| *offset <= most && !self.unsure_snapshots.contains(offset);
         self.snapshots.iter().copied().rfind(serves).unwrap_or(0)
     }
 }

@@ -4,6 +4,7 @@ pub(crate) mod check;
 pub(crate) mod disk;
 mod flips;
 pub(super) mod follower;
+mod lives;
 mod mending;
 mod reading;
 mod truncate;

@@ -86,9 +86,7 @@ impl Truncation {
     }
 
     fn look_for_snapshots(&mut self, log: &Log) {
-        // What came after an older one is not all there any more.
-        let serves = |offset: &Offset| (log.segment_of(0).base_offset()..=self.to).contains(offset);
-        self.snapshots = Some(log.snapshots.iter().copied().filter(serves).collect());
+        self.snapshots = Some(log.serving_snapshots().filter(|offset| *offset <= self.to).collect());
     }
 
     /// Reads on as far as memory has it.
@@ -214,7 +212,7 @@ impl Log {
         self.restart(turn, dir, start);
     }
 
-    fn restart(&mut self, turn: &mut Turn<'_>, dir: &mut LogDir, start: Offset) {
+    pub(super) fn restart(&mut self, turn: &mut Turn<'_>, dir: &mut LogDir, start: Offset) {
         let segments = self.segments().flat_map(Segment::files);
         let snapshots = self.snapshots.iter().map(|offset| layout::path(&self.dir, LogFile::Snapshot(*offset)));
         let cuts: Vec<(FileName, Cut)> = segments.chain(snapshots).map(|file| (file, Cut::Nothing)).collect();
@@ -255,7 +253,6 @@ impl Log {
         let from = std::mem::replace(&mut self.log_end, to);
         self.committed_end = to;
         self.rewrites += 1;
-        self.unsure_snapshot.take_if(|offset| *offset > to);
         dir.free_hot(self.hot.truncate(to));
         if to < from {
             let (topic, partition) = (self.id.topic, self.id.partition);

@@ -159,7 +159,8 @@ impl Partitions {
         let Some(running) = self.cleaner.running.as_mut().filter(|running| running.is_loading(io)) else {
             return false;
         };
-        let step = running.on_loaded(dir, bytes);
+        let log = self.partitions.get(&running.id()).map(|partition| partition.log());
+        let step = running.on_loaded(dir, log, bytes);
         self.cleaner.on_step(now, dir, step);
         true
     }

@@ -53,6 +53,8 @@ struct ColdFetch {
     loads: Vec<(IoId, u32, ColdRange)>,
     /// What was read is gone from a log by now, another file has taken its place, or it was in vain: it begins anew.
     is_stale: bool,
+    /// Something was left out, because its file is just being replaced: it begins anew unless it is late.
+    is_unsure: bool,
 }
 
 impl ColdFetch {
@@ -75,8 +77,14 @@ impl ColdFetch {
     fn take_records(&mut self, log: &Log, index: u32, range: ColdRange, loaded: Option<&Bytes>) {
         let records = loaded.map_or(Err(ErrorCode::KafkaStorageError), |bytes| Log::cut(&range, bytes.clone()));
         let next = records.as_ref().ok().and_then(|records| range.goes_on_at(records));
-        self.is_stale |= (next.is_some() || records.as_ref().map_or(true, Frame::is_empty)) && log.is_stale(&range);
         let Some(told) = self.found.partitions.get_mut(index as usize) else { return };
+        // Records of either file will do, but what is known of aborted ones is of the old (T2): the new may lack their marker.
+        let is_of_use =
+            next.is_none() && told.aborted.is_none() && records.as_ref().is_ok_and(|records| !records.is_empty());
+        if !is_of_use && log.is_replacing(&range.file) {
+            self.is_unsure = true;
+            return;
+        }
         match records {
             Err(error) => (told.error, told.records) = (Some(error), Frame::default()),
             // A placeholder stays only where nothing follows that may be read: the reader gets behind it, and waits there.
@@ -268,7 +276,7 @@ impl FetchWaits {
         self.cold.park(
             turn.now.monotonic + STORAGE_PATIENCE,
             keys,
-            ColdFetch { fetching, found, loads, is_stale: false },
+            ColdFetch { fetching, found, loads, is_stale: false, is_unsure: false },
         );
         Handled::Parked
     }
@@ -281,13 +289,13 @@ impl FetchWaits {
         expired: bool,
     ) -> Released {
         let mut released = Vec::new();
-        for ColdFetch { fetching, found, is_stale, .. } in done {
+        for ColdFetch { fetching, found, is_stale, is_unsure, .. } in done {
             let ask = fetching.ask;
             turn.note(Event::RequestReleased { request: ask.request, expired });
-            let reads_on = !found.cold.is_empty() && turn.now.monotonic < fetching.deadline + HOLES_PATIENCE;
+            let has_time = turn.now.monotonic < fetching.deadline + HOLES_PATIENCE;
             let handled = match expired {
-                false if is_stale => self.look(turn, topics, fetching),
-                false if reads_on => self.load(turn, topics, fetching, found),
+                false if is_stale || (is_unsure && has_time) => self.look(turn, topics, fetching),
+                false if !found.cold.is_empty() && has_time => self.load(turn, topics, fetching, found),
                 _ => self.reply(turn, topics, fetching, found),
             };
             if !matches!(handled, Handled::Parked) {

@@ -102,7 +102,7 @@ impl OffsetSearch {
             return topics.search(first, effort);
         };
         let log = topics.searched(first.id, first.sight)?.log();
-        if log.has_let_go_of(&range) || (loaded.is_some() && log.is_stale(&range)) {
+        if log.has_let_go_of(&range) || (loaded.is_some() && log.is_replacing(&range.file)) {
             return topics.search(first, effort);
         }
         let bytes = loaded.ok_or(ErrorCode::KafkaStorageError)?;

@@ -13,7 +13,7 @@ use std::sync::Arc;
 
 use crate::{
     effect::{FileName, WriteOp},
-    log::{Log, Mark, dir::LogDir, segment::Segment},
+    log::{Log, Mark, dir::LogDir, layout, segment::Segment},
     trace::Event,
     turn::Turn,
 };
@@ -27,6 +27,18 @@ pub(in crate::log) enum Swap {
     Indexing { segments: Vec<Arc<Segment>>, is_queued: bool },
 }
 
+impl Swap {
+    /// What may be there under a name that is no segment's.
+    pub fn unnamed_files(&self) -> Vec<FileName> {
+        match self {
+            Self::Naming { file, .. } => vec![file.clone()],
+            Self::Indexing { segments, .. } => {
+                segments.iter().map(|segment| layout::part(&segment.time_index())).collect()
+            }
+        }
+    }
+}
+
 impl Log {
     pub(crate) fn is_swapping(&self) -> bool {
         self.swap.is_some()
@@ -35,6 +47,11 @@ impl Log {
     /// Whether segments have to stay at the log's beginning.
     pub(in crate::log) fn is_beginning_held(&self) -> bool {
         matches!(self.swap, Some(Swap::Naming { .. }))
+    }
+
+    /// What is loaded under that name may be of the old file or of the new.
+    pub(crate) fn is_replacing(&self, file: &FileName) -> bool {
+        matches!(&self.swap, Some(Swap::Naming { segment, .. }) if segment.log_file() == file)
     }
 
     /// They are still there, one behind the other.

@@ -368,6 +368,17 @@ fn a_log_that_is_cut_off_meanwhile_is_left_alone() {
 }
 
 #[test]
+fn a_file_that_is_cut_while_it_is_loaded_is_not_taken_for_damaged() {
+    let mut broker = written();
+    let known = (0, broker.log.committed_end());
+    let mut running = Compaction::begin(&mut broker.world.turn(), &broker.log, &broker.config, known, 10_000).unwrap();
+    running.go_on(&mut broker.world.turn(), &mut broker.dir, &mut broker.log, &broker.config);
+    truncate(&mut broker.world, &mut broker.dir, &mut broker.log, 0);
+    let step = running.on_loaded(&mut broker.dir, Some(&broker.log), Some(&Bytes::new()));
+    assert_eq!(step, Step::GivenUp { is_damaged: false });
+}
+
+#[test]
 fn where_memory_ends_before_the_keys_do_the_rest_comes_later() {
     let mut broker = Broker::new();
     for round in 0..40 {
@@ -385,7 +396,7 @@ fn where_memory_ends_before_the_keys_do_the_rest_comes_later() {
         if let Some(input) = broker.world.perform()
             && let Some((_, bytes)) = broker.take(input)
         {
-            assert_eq!(running.on_loaded(&mut broker.dir, bytes.as_ref()), Step::Working);
+            assert_eq!(running.on_loaded(&mut broker.dir, Some(&broker.log), bytes.as_ref()), Step::Working);
         }
     };
     assert!((1..20).contains(&to), "{to}");

@@ -2,10 +2,10 @@
 
 use super::{LogDir, Mark};
 use crate::{
-    effect::WriteOp,
+    effect::{FileName, WriteOp},
     ids::{Offset, TopicPartition},
-    log::{checkpoint, layout},
-    sorted::SortedMap,
+    log::{checkpoint, layout, log::metadata_document},
+    sorted::{SortedMap, SortedSet},
 };
 
 /// `checkpoint_bytes` are for so many logs.
@@ -20,6 +20,22 @@ impl LogDir {
             *durable = start.min(*durable);
         }
         self.is_log_starts_dirty = true;
+    }
+
+    /// R10: without its `partition.metadata` an empty log is not found again, nor where it begins.
+    pub(in crate::log) fn owe_metadata(&mut self, id: TopicPartition) {
+        self.owed_metadata.insert(id);
+    }
+
+    /// But for those whose names are still of `garbage`.
+    pub(super) fn queue_owed_metadata(&mut self, garbage: &SortedSet<FileName>) {
+        for id in std::mem::take(&mut self.owed_metadata) {
+            match self.names.get(&id).map(|name| metadata_document(name, id.topic)) {
+                Some(WriteOp::Put { file, .. }) if garbage.contains(&file) => self.owe_metadata(id),
+                Some(document) => self.enqueue([document], None, true),
+                None => {}
+            }
+        }
     }
 
     /// Somebody waits until where logs begin is durable: a read-only dir tries at once.
@@ -168,7 +184,7 @@ mod tests {
         let (done, _) = turn(&mut dir, &mut ids, |dir, turn| dir.on_committed(turn, io.unwrap()));
         let moved = Mark::LogStart(TopicPartition { partition: 1, ..ID }, 7);
         assert!(matches!(done, Some(CommitOutcome::Committed(marks)) if marks.contains(&moved) && marks.len() == 1));
-        dir.remove_log(ID);
+        dir.remove_log(ID, 0);
         assert_eq!(dir.durable_log_start(ID), 0);
     }
 }

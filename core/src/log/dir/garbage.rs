@@ -57,15 +57,23 @@ impl LogDir {
         }
     }
 
-    /// Queues the removal of garbage behind everything queued so far. `partition.metadata` goes last: a directory in
-    /// which it is missing is of the topic that the catalog names, not of one deleted before.
+    /// Queues the removal of garbage behind everything queued so far.
     pub(super) fn queue_garbage(&mut self) {
         if self.garbage.is_empty() {
             return;
         }
-        let is_metadata = |file: &FileName| matches!(layout::parse(file), Some((_, LogFile::PartitionMetadata)));
-        let (last, first): (Vec<_>, Vec<_>) = std::mem::take(&mut self.garbage).into_iter().partition(is_metadata);
-        for files in [first, last] {
+        let (garbage, mut stages) = (std::mem::take(&mut self.garbage), [const { Vec::new() }; 3]);
+        for file in garbage.iter() {
+            let stage = match layout::parse(file) {
+                // Of a segment that stays it vouches for the other indexes (`compact/swap.rs`).
+                Some((dir, LogFile::TimeIndex(base))) if !garbage.contains(&layout::path(dir, LogFile::Log(base))) => 0,
+                // A directory in which it is missing is of the topic that the catalog names, not of one deleted before.
+                Some((_, LogFile::PartitionMetadata)) => 2,
+                _ => 1,
+            };
+            stages[stage].push(file.clone());
+        }
+        for files in stages {
             self.barrier();
             for file in files {
                 self.back().push(WriteOp::Remove { file });

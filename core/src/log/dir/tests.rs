@@ -169,7 +169,7 @@ fn what_is_under_way_of_a_removed_log_says_nothing_of_the_next_one() {
     dir.enqueue([], Some(Mark::Compacted(id)), true);
     dir.enqueue([append("a-1/x", 0, b"stays")], Some(Mark::LogEnd(other, 1)), true);
     // The partition moves away and back.
-    dir.remove_log(id);
+    dir.remove_log(id, 0);
     dir.add_log(id, "a-0".into(), 0, 0);
     let mut told = Vec::new();
     while let Some(CommitOutcome::Committed(marks)) = step(&mut dir, &mut world) {
@@ -336,4 +336,31 @@ fn an_append_waits_for_few_of_the_logs_that_go_and_for_the_one_whose_name_it_tak
     }
     assert_eq!(ops[32..34], [WriteOp::Remove { file: "a-299/x".into() }, append("a-299/x", 0, b"new")]);
     assert_eq!(ops.len(), 201);
+}
+
+/// A dir whose one log has just been removed. Its files wait for their turn.
+fn dir_without_its_log() -> (LogDir, World) {
+    let (mut dir, world) = new_dir(Disk::default());
+    let id = TopicPartition { topic: TopicId([1; 16]), partition: 0 };
+    dir.add_log(id, "a-0".into(), 0, 9);
+    dir.remove_log(id, 0);
+    (dir, world)
+}
+
+/// Or a start would miss what was durable of it.
+#[test]
+fn it_is_made_durable_that_a_removed_log_has_no_recovery_point() {
+    let (mut dir, mut world) = dir_without_its_log();
+    dir.issue(&mut world.turn());
+    let (ops, sync) = commit_of(&mut world);
+    assert!(sync && matches!(&ops[..], [WriteOp::Put { file, .. }] if &**file == layout::RECOVERY_POINTS));
+}
+
+#[test]
+fn the_catalog_without_a_topic_goes_before_cuts_and_before_the_next_that_may_have_its_name() {
+    let (mut dir, mut world) = dir_without_its_log();
+    dir.cut_log(TopicPartition { topic: TopicId([2; 16]), partition: 0 }, 0, [("b-0/x".into(), Cut::Nothing)]);
+    (1..3).for_each(|bytes| dir.enqueue([put(layout::CATALOG, bytes)], None, true));
+    dir.issue(&mut world.turn());
+    assert_eq!(commit_of(&mut world), (vec![put(layout::CATALOG, 1)], true));
 }

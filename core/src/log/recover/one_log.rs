@@ -3,6 +3,7 @@
 //! What is right as it is stored is not written again: a full disk has no room to replace something of each of its logs.
 
 mod aborts;
+mod beginning;
 mod segments;
 mod unindexed;
 
@@ -22,7 +23,7 @@ use crate::{
         dir::DirOptions,
         layout::{self, LogFile},
         leader_epoch::LeaderEpochs,
-        log::LogParts,
+        log::{LogParts, metadata_document},
         producer_state::ProducerState,
         segment::Segment,
     },
@@ -73,6 +74,8 @@ pub(super) struct LogRecovery {
     /// Where the log begins at least.
     start: Offset,
     is_start_noted: bool,
+    /// Of the segment that holds the start, or would.
+    first_base: Offset,
     /// Up to here it was durable.
     point: Offset,
     epoch_max: Option<LeaderEpoch>,
@@ -118,7 +121,9 @@ enum Stage {
     Epochs,
     /// Transaction indexes by their segments; the last is read next.
     Aborted(Vec<Offset>),
-    /// One that may hold nothing but placeholders, and those behind it, the next one last.
+    /// A file that may reach beyond the start, though another begins before that.
+    Beginning(Box<Scan>),
+    /// One that may hold no records, and those behind it, the next one last.
     Unindexed(Unindexed, Vec<Unindexed>),
     /// Snapshots that may serve; the last is tried next.
     Snapshot(Vec<Offset>),
@@ -144,6 +149,7 @@ impl LogRecovery {
             files,
             start: start.unwrap_or(0),
             is_start_noted: start.is_some(),
+            first_base: 0,
             point,
             epoch_max,
             read_from: 0,
@@ -182,7 +188,7 @@ impl LogRecovery {
                 Stage::Aborted(left) => match left.last() {
                     Some(base) => LogFile::TransactionIndex(*base),
                     None => {
-                        self.enter_unindexed();
+                        self.enter_beginning();
                         continue;
                     }
                 },
@@ -201,7 +207,7 @@ impl LogRecovery {
                     let file = scan.segment.log_file().clone();
                     return Ok(Some(LoadWanted { file, at: 0, len: HEADER_BYTES as u64 }));
                 }
-                Stage::Scan(scan) => {
+                Stage::Beginning(scan) | Stage::Scan(scan) => {
                     let (at, len) = scan.wanted(self.load_bytes);
                     if len == 0 {
                         self.on_loaded(Bytes::new())?;
@@ -232,18 +238,12 @@ impl LogRecovery {
                 self.stage = Stage::Aborted(self.files.keys().filter_map(of_index).collect());
                 Ok(())
             }
-            Stage::Aborted(mut left) => {
-                let base = left.pop().unwrap_or(0);
-                match AbortedTransactions::decode(&bytes) {
-                    Some(aborted) => {
-                        self.aborted.insert(base, aborted);
-                        self.stage = Stage::Aborted(left);
-                    }
-                    None => {
-                        self.distrust_aborted();
-                        self.enter_unindexed();
-                    }
-                }
+            Stage::Aborted(left) => {
+                self.on_aborted(left, &bytes);
+                Ok(())
+            }
+            Stage::Beginning(scan) => {
+                self.on_beginning(scan, bytes);
                 Ok(())
             }
             Stage::Unindexed(segment, behind) => {
@@ -333,6 +333,7 @@ impl LogRecovery {
                 snapshots_from = log_start;
             }
             self.segments.push(Segment::new(&self.dir, log_start, self.now));
+            self.epochs = LeaderEpochs::default();
             self.next_offset = log_start;
         }
         let log_end = self.next_offset;
@@ -388,11 +389,21 @@ impl LogRecovery {
                     self.remove(file);
                 }
             }
-            let file = layout::path(&self.dir, LogFile::PartitionMetadata);
-            self.write.push(WriteOp::Put { file, bytes: checkpoint::write_topic_id(self.id.topic) });
+            self.write.push(metadata_document(&self.dir, self.id.topic));
         }
         self.stage = Stage::Epochs;
         Ok(())
+    }
+
+    /// Base offsets, rising, and lengths.
+    fn log_files(&self) -> impl DoubleEndedIterator<Item = (Offset, u64)> {
+        self.files
+            .iter()
+            .filter_map(|(file, len)| if let LogFile::Log(base) = file { Some((*base, *len)) } else { None })
+    }
+
+    fn has_time_index(&self, base: Offset) -> bool {
+        self.files.get(&LogFile::TimeIndex(base)).is_some_and(|len| *len > 0)
     }
 
     /// Below this offset nothing may be missing. What lies below the log's start may.

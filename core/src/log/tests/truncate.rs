@@ -9,11 +9,12 @@ use crate::{
     effect::{Effect, StorageErrorKind},
     error::ErrorCode,
     log::{
-        DirState, FollowerBatches,
+        DirState, FollowerBatches, TimestampSearch,
         layout::{self, LogFile},
     },
     record::Batch,
     rng::Rng,
+    time::Timestamp,
 };
 
 #[test]
@@ -244,4 +245,54 @@ fn what_does_not_follow_the_log_is_refused() {
     *flipped.last_mut().unwrap() ^= 1;
     assert_eq!(check(flipped.into()), Err(ErrorCode::CorruptMessage));
     assert!(follower.world.effects.iter().all(|effect| !matches!(effect, Effect::Close { .. })));
+}
+
+#[test]
+fn no_time_is_found_in_what_is_cut_off_and_still_in_the_file() {
+    let mut follower = Follower::new(1);
+    [10, 20].into_iter().for_each(|time| follower.give(batch(1, 1, Timestamp(time))));
+    follower.settle();
+    follower.chill();
+    follower.truncate(1);
+    follower.give(batch(1, 1, Timestamp(30)));
+    let Follower { log, world, .. } = follower;
+    let TimestampSearch::Load { at_or_after, range } = log.search_timestamp(Timestamp(15), &mut 0) else { panic!() };
+    let bytes = world.disk.load(&range.file, range.at, range.len).unwrap();
+    let found = log.search_timestamp_in(at_or_after, &range, bytes, &mut 0);
+    assert!(matches!(found, Ok(TimestampSearch::Found { timestamp: Timestamp(30), .. })), "{found:?}");
+}
+
+#[test]
+fn a_full_disk_is_not_asked_again_and_again_to_keep_where_an_empty_log_begins() {
+    let mut follower = Follower::new(1);
+    follower.log.restart_at(&mut follower.world.turn(), &mut follower.dir, 7);
+    let calls = follower.world.calls;
+    follower.world.fault = Some((calls, Fault::Definite(StorageErrorKind::NoSpace)));
+    follower.settle();
+    assert_eq!(follower.world.calls, calls + 1);
+    follower.world.pass(10_000);
+    follower.settle();
+    assert!(follower.world.disk.file(&layout::path(&follower.log.dir, LogFile::PartitionMetadata)).is_some());
+}
+
+/// T1.
+#[test]
+fn snapshots_that_failed_are_not_what_older_ones_are_given_up_for() {
+    let mut follower = Follower::new(1);
+    follower.give(idempotent(1, follower.world.now.wall, (7, 0, 0)));
+    follower.checkpoint();
+    for _ in 0..2 {
+        follower.give(batch(1, 1, follower.world.now.wall));
+        follower.settle();
+        follower.world.fault = Some((follower.world.calls, Fault::Definite(StorageErrorKind::NoSpace)));
+        follower.checkpoint();
+        follower.world.pass(10_000);
+        follower.dir.on_tick(&mut follower.world.turn());
+        follower.settle();
+    }
+    let first = layout::path(&follower.log.dir, LogFile::Snapshot(1));
+    for is_needed in [true, false] {
+        follower.checkpoint();
+        assert_eq!(follower.world.disk.file(&first).is_some(), is_needed);
+    }
 }

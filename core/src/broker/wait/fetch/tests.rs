@@ -7,6 +7,7 @@ use super::*;
 use crate::{
     broker::tests::{Asked, TestBroker, batch},
     effect::Outcome,
+    record::{BatchBuilder, Compression},
     replica::{Peers, Placement},
     wire::Api,
 };
@@ -92,6 +93,52 @@ fn nothing_is_given_of_a_log_that_went_while_it_was_loaded() {
     });
     let [answer] = broker.load().try_into().unwrap();
     assert_eq!(told(&answer), (ErrorCode::UnknownTopicOrPartition.code(), false, 0));
+}
+
+#[test]
+fn a_log_that_has_the_name_of_the_one_that_was_loaded_is_read_anew() {
+    let mut broker = TestBroker::cold();
+    let topic = broker.with_topic("one", 1, &[]);
+    broker.append(topic, 0, &[1, 2]);
+    assert!(fetch(&mut broker, 0).is_parked());
+    broker.turn(|topics, turn| {
+        let changes = topics.catalog.delete_topic(topic).unwrap();
+        topics.carry_out(turn, changes);
+    });
+    let topic = broker.with_topic("one", 1, &[]);
+    broker.append(topic, 0, &[3, 4]);
+    assert!(broker.load().is_empty());
+    assert_eq!(broker.load().len(), 1);
+}
+
+/// T2: told of an abort whose marker is gone, a reader would drop all that the producer sent later.
+#[test]
+fn what_may_be_of_a_compacted_file_is_not_given_with_the_aborts_of_the_old_one() {
+    let mut broker = TestBroker::cold();
+    let topic = broker.with_topic("one", 1, &[("segment.bytes", "100"), ("cleanup.policy", "compact")]);
+    for _ in 0..2 {
+        let mut keyed = BatchBuilder::new(Compression::None);
+        keyed.append(broker.now.wall, Some(b"k"), Some(b"v"), &[]);
+        broker.append_batch(topic, 0, keyed.finish(None));
+        broker.commit();
+    }
+    broker.now.monotonic = broker.now.monotonic + Duration::from_secs(60);
+    broker.turn(|_, _| ());
+    while broker.loads() > 0 {
+        broker.load();
+        broker.turn(|_, _| ());
+    }
+    assert!(broker.topics.partitions.iter().all(|partition| partition.log().is_swapping()));
+    assert!(fetch(&mut broker, 0).is_parked());
+    assert!(broker.load().is_empty());
+    broker.now.monotonic = broker.now.monotonic + 2 * HOLES_PATIENCE;
+    let [late] = broker.load().try_into().unwrap();
+    assert_eq!(told(&late), (0, false, 0));
+    assert!(fetch(&mut broker, 0).is_parked());
+    // Only indexes are missing from here on, for as long as the disk is full.
+    broker.fail_commit(Outcome::Definite);
+    let [answer] = broker.load().try_into().unwrap();
+    assert_eq!(told(&answer), (0, true, 0));
 }
 
 /// Whether the one Fetch that waits is known to be short without gathering, and its answer if it gets one.

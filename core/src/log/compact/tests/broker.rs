@@ -150,7 +150,10 @@ impl Broker {
         self.world.next_call()?;
         let input = self.world.perform()?;
         let loaded = self.take(input).filter(|(io, _)| running.is_loading(*io));
-        Some(loaded.map_or(Step::Working, |(_, bytes)| running.on_loaded(&mut self.dir, bytes.as_ref())))
+        Some(
+            loaded
+                .map_or(Step::Working, |(_, bytes)| running.on_loaded(&mut self.dir, Some(&self.log), bytes.as_ref())),
+        )
     }
 
     pub fn batches(&self) -> Vec<Batch> {

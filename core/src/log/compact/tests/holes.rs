@@ -28,6 +28,8 @@ fn placeholders_in_memory_are_holes_for_a_consumer_but_for_the_last() {
 #[test]
 fn emptied_segments_do_not_have_the_others_read_at_a_start() {
     let mut broker = Broker::new();
+    // Its header stays.
+    broker.put(&[("key", Some("value"))], stamp(5, 0));
     (0..20).for_each(|_| _ = broker.put(&[("key", Some("value"))], None));
     (0..200).for_each(|key| _ = broker.put(&[(&key.to_string(), Some("value"))], None));
     broker.compact().unwrap();

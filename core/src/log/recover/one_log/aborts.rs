@@ -4,6 +4,8 @@
 //! aborted transaction and its marker are read anyway: so where somebody has removed all indexes, as operators of Kafka do to have
 //! them made again. Otherwise it is not missed, as in Kafka.
 
+use bytes::Bytes;
+
 use super::{LogRecovery, Stage};
 use crate::{
     effect::WriteOp,
@@ -59,6 +61,21 @@ pub(super) fn follow(producers: &mut ProducerState, batch: &Batch, now: Timestam
 }
 
 impl LogRecovery {
+    /// Takes the transaction index of the last of the segments that are `left`.
+    pub(super) fn on_aborted(&mut self, mut left: Vec<Offset>, bytes: &Bytes) {
+        let base = left.pop().unwrap_or(0);
+        match AbortedTransactions::decode(bytes) {
+            Some(aborted) => {
+                self.aborted.insert(base, aborted);
+                self.stage = Stage::Aborted(left);
+            }
+            None => {
+                self.distrust_aborted();
+                self.enter_beginning();
+            }
+        }
+    }
+
     /// Takes notice of a durable batch of a transaction that the producers' snapshot includes, in the segment at `base`.
     pub(super) fn follow_below_snapshot(&mut self, base: Offset, batch: &Batch) -> Abort {
         let header = batch.header();
@@ -80,7 +97,7 @@ impl LogRecovery {
         if is_lost { Abort::Lost } else { Abort::NothingNew }
     }
 
-    pub(super) fn distrust_aborted(&mut self) {
+    fn distrust_aborted(&mut self) {
         self.note_mended(Mended::IndexDamaged);
         self.below_snapshot = BelowSnapshot::Read(ProducerState::new(self.expiration));
     }

@@ -31,12 +31,7 @@ impl LogRecovery {
     /// Decides which segments there are and from where on they are read.
     pub(super) fn enter_segments(&mut self) -> Result<(), Fatal> {
         self.before_segments = (self.cut.len(), self.write.len());
-        let of_log =
-            |(file, len): (&LogFile, &u64)| if let LogFile::Log(base) = file { Some((*base, *len)) } else { None };
-        let mut found: VecDeque<(Offset, u64)> = self.files.iter().filter_map(of_log).collect();
-        while found.get(1).is_some_and(|next| next.0 <= self.start) {
-            found.pop_front();
-        }
+        let found: VecDeque<_> = self.log_files().filter(|(base, _)| *base >= self.first_base).collect();
         let is_kept = |base: Offset| {
             self.files.contains_key(&LogFile::Log(base)) && found.front().is_some_and(|first| first.0 <= base)
         };
@@ -84,7 +79,10 @@ impl LogRecovery {
     fn enter_next_segment(&mut self) -> Result<(), Fatal> {
         let Some((base, len)) = self.waiting.pop_front() else { return Ok(()) };
         if base != self.next_offset {
-            if base < self.next_offset || self.next_offset < self.durable() {
+            // Of a log that was removed while it was compacted, any of the files may be left that were becoming one.
+            let is_unindexed = |before: &Segment| !self.has_time_index(before.base_offset());
+            let may_overlap = self.durable() == 0 && self.segments.last().is_some_and(is_unindexed);
+            if (base < self.next_offset && !may_overlap) || self.next_offset < self.durable() {
                 return Err(self.fatal(format!("a segment begins at {base} instead of {}", self.next_offset)));
             }
             // The end of the segment before was not durable when the crash came, and nothing behind it either.
@@ -156,6 +154,12 @@ impl LogRecovery {
             let header = batch.header();
             if header.partition_leader_epoch > epoch_max {
                 return false;
+            }
+            // What lies before the start may be of a log that was cut down to there, and of later epochs.
+            let is_as_noted = || self.stored_epochs.epoch_at(self.start) <= Some(header.partition_leader_epoch);
+            let is_deleted = header.last_offset() < self.start;
+            if is_deleted || (header.base_offset <= self.start && (self.durable() == 0 || is_as_noted())) {
+                self.epochs = LeaderEpochs::default();
             }
             if notice_epoch(header, &mut self.epochs, self.has_read_batches) {
                 self.has_read_batches = true;

@@ -1,7 +1,7 @@
 //! Durable segments without a time index.
 //!
 //! From one it was taken away, and what else is known of its batches cannot be trusted (`compact/swap.rs`): the log is read from there on.
-//! Another holds nothing but placeholders, which have no time. Most compacted logs begin with such a one.
+//! Another holds nothing but batches without records, which have no time. Most compacted logs begin with such a one.
 
 use bytes::Bytes;
 
@@ -26,7 +26,7 @@ impl Unindexed {
     fn is_emptied(self, bytes: Bytes) -> bool {
         let end = Batch::split(bytes, false).try_fold(self.base, |_, batch| {
             let header = *batch.ok()?.header();
-            header.is_placeholder().then(|| header.last_offset().saturating_add(1))
+            (header.record_count == 0).then(|| header.last_offset().saturating_add(1))
         });
         end == Some(self.end)
     }
@@ -35,9 +35,8 @@ impl Unindexed {
 impl LogRecovery {
     pub(super) fn enter_unindexed(&mut self) {
         let (mut found, mut end) = (Vec::new(), Offset::MAX);
-        for (file, &len) in self.files.iter().rev() {
-            let LogFile::Log(base) = *file else { continue };
-            if end <= self.point && self.files.get(&LogFile::TimeIndex(base)).is_none_or(|len| *len == 0) {
+        for (base, len) in self.log_files().rev().take_while(|(base, _)| *base >= self.first_base) {
+            if end <= self.point && !self.has_time_index(base) {
                 found.push(Unindexed { base, end, len });
             }
             end = base;
@@ -60,9 +59,11 @@ impl LogRecovery {
 
     /// Goes on with the latest snapshot of the producers that can be had.
     fn enter_snapshots(&mut self, trusted_to: Offset) {
-        let most = self.point.max(self.start).min(trusted_to);
+        // T1, T2: what came after an older one is not all there any more.
+        let serving = self.first_base..=self.point.max(self.start).min(trusted_to);
         let of_snapshot = |file: &LogFile| if let LogFile::Snapshot(offset) = file { Some(*offset) } else { None };
-        self.stage =
-            Stage::Snapshot(self.files.keys().filter_map(of_snapshot).filter(|offset| *offset <= most).collect());
+        self.stage = Stage::Snapshot(
+            self.files.keys().filter_map(of_snapshot).filter(|offset| serving.contains(offset)).collect(),
+        );
     }
 }
