@@ -194,20 +194,15 @@ impl TestBroker {
     }
 
     pub fn append_uncommitted(&mut self, topic: TopicId, partition: PartitionIndex, timestamps: &[i64]) {
-        self.append_batch(topic, partition, batch(timestamps));
+        self.append_batch(topic, partition, (batch(timestamps), Origin::Client(None)));
     }
 
     /// Storage does not have it yet.
-    pub fn append_batch(&mut self, topic: TopicId, partition: PartitionIndex, batch: Batch) {
+    pub fn append_batch(&mut self, topic: TopicId, partition: PartitionIndex, batch: (Batch, Origin)) {
         self.turn(|topics, turn| {
             let id = TopicPartition { topic, partition };
             let request = turn.next_request();
-            topics
-                .partitions
-                .get_mut(id)
-                .unwrap()
-                .append(turn, &mut topics.dir, request, (batch, Origin::Client(None)))
-                .unwrap();
+            topics.partitions.get_mut(id).unwrap().append(turn, &mut topics.dir, request, batch).unwrap();
         });
     }
 

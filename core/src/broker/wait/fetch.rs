@@ -79,9 +79,10 @@ impl ColdFetch {
         let next = records.as_ref().ok().and_then(|records| range.goes_on_at(records));
         let Some(told) = self.found.partitions.get_mut(index as usize) else { return };
         // Records of either file will do, but what is known of aborted ones is of the old (T2): the new may lack their marker.
+        let has_aborts = |records| told.aborted.is_some() && !log.aborted_in(range.from, records).is_empty();
         let is_of_use =
-            next.is_none() && told.aborted.is_none() && records.as_ref().is_ok_and(|records| !records.is_empty());
-        if !is_of_use && log.is_replacing(&range.file) {
+            || next.is_none() && records.as_ref().is_ok_and(|found| !found.is_empty() && !has_aborts(found));
+        if log.is_replacing(&range.file) && !is_of_use() {
             self.is_unsure = true;
             return;
         }

@@ -7,7 +7,8 @@ use super::*;
 use crate::{
     broker::tests::{Asked, TestBroker, batch},
     effect::Outcome,
-    record::{BatchBuilder, Compression},
+    log::Origin,
+    record::{BatchBuilder, Compression, ProducerStamp, internal::TransactionMarker},
     replica::{Peers, Placement},
     wire::Api,
 };
@@ -116,12 +117,17 @@ fn a_log_that_has_the_name_of_the_one_that_was_loaded_is_read_anew() {
 fn what_may_be_of_a_compacted_file_is_not_given_with_the_aborts_of_the_old_one() {
     let mut broker = TestBroker::cold();
     let topic = broker.with_topic("one", 1, &[("segment.bytes", "100"), ("cleanup.policy", "compact")]);
-    for _ in 0..2 {
-        let mut keyed = BatchBuilder::new(Compression::None);
-        keyed.append(broker.now.wall, Some(b"k"), Some(b"v"), &[]);
-        broker.append_batch(topic, 0, keyed.finish(None));
-        broker.commit();
-    }
+    let mut keyed = BatchBuilder::new(Compression::None);
+    keyed.append(broker.now.wall, Some(b"k"), Some(b"v"), &[]);
+    let stamp = ProducerStamp { producer_id: 7, producer_epoch: 0, base_sequence: 0, is_transactional: true };
+    let abort = TransactionMarker { producer_id: 7, producer_epoch: 0, coordinator_epoch: 0, is_committed: false };
+    broker.append_batch(topic, 0, (keyed.finish(Some(stamp)), Origin::Coordinator));
+    broker.turn(|topics, turn| {
+        let (partition, request) =
+            (topics.partitions.get_mut(TopicPartition { topic, partition: 0 }), turn.next_request());
+        partition.unwrap().end_transaction(turn, &mut topics.dir, request, (&abort, false)).unwrap();
+    });
+    broker.commit();
     broker.now.monotonic = broker.now.monotonic + Duration::from_secs(60);
     broker.turn(|_, _| ());
     while broker.loads() > 0 {
@@ -138,7 +144,7 @@ fn what_may_be_of_a_compacted_file_is_not_given_with_the_aborts_of_the_old_one()
     // Only indexes are missing from here on, for as long as the disk is full.
     broker.fail_commit(Outcome::Definite);
     let [answer] = broker.load().try_into().unwrap();
-    assert_eq!(told(&answer), (0, true, 0));
+    assert_eq!(told(&answer), (0, true, 1));
 }
 
 /// Whether the one Fetch that waits is known to be short without gathering, and its answer if it gets one.
