@@ -68,6 +68,7 @@ impl Log {
             let end = ends.next().unwrap_or(self.log_end);
             let is_beyond = excess > 0 && excess >= segment.size();
             let is_due = is_old(segment) || is_beyond;
+            excess -= segment.size().min(excess);
             if !is_due && !segment.has_records() {
                 // It goes with the next one that does.
                 continue;
@@ -75,7 +76,6 @@ impl Log {
             if segment.is_empty() || end > limit || !is_due || (is_active && self.has_pending()) {
                 break;
             }
-            excess -= segment.size().min(excess);
             (start, is_all) = (end, is_active);
         }
         drop(ends);

@@ -68,3 +68,18 @@ fn one_load_gets_past_emptied_segments_unless_the_readers_sight_ends_with_them()
         assert_eq!(range.goes_on_at(&found), next);
     }
 }
+
+/// R12. Of the mutant `small-logs`, `squalls` with seed 1725.
+#[test]
+fn an_emptied_segment_counts_among_the_bytes_that_retention_lets_go() {
+    let mut broker = Broker::new();
+    (0..5).for_each(|sequence| _ = broker.put(&[("key", Some("value"))], stamp(5, sequence)));
+    (0..6).for_each(|_| _ = broker.put(&[("key", Some("value"))], None));
+    broker.compact().unwrap();
+    let (emptied, next) = (&broker.log.sealed[0], &broker.log.sealed[1]);
+    assert!(emptied.is_emptied() && next.has_records() && next.size() < emptied.size());
+    broker.config.set("cleanup.policy", "compact,delete").unwrap();
+    broker.config.set("retention.bytes", &(broker.log.size() - next.size()).to_string()).unwrap();
+    broker.log.retain(&mut broker.world.turn(), &mut broker.dir, &broker.config, Offset::MAX);
+    assert_eq!(broker.log.log_start_offset(), 0);
+}
