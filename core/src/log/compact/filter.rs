@@ -30,8 +30,6 @@ pub(super) struct Filter {
     producers: SortedMap<ProducerId, (ProducerEpoch, Option<Offset>)>,
     /// Where the batches end that producers may send again, and by which a leader knows that.
     repeatable: SortedSet<Offset>,
-    /// T2: a start or a cut may go on from a snapshot of the producers here, in which transactions are open. Markers behind it stay.
-    oldest_snapshot: Offset,
     now: Timestamp,
     /// Until when tombstones stay that are seen for the first time.
     horizon: Timestamp,
@@ -53,7 +51,6 @@ impl Filter {
             in_transaction: SortedSet::new(),
             producers: log.producers().iter().map(last).collect(),
             repeatable: repeatable.map(|batch| batch.last_offset).collect(),
-            oldest_snapshot: log.serving_snapshots().next().unwrap_or(Offset::MAX),
             now,
             horizon,
             effort: 0,
@@ -142,7 +139,6 @@ impl Filter {
                 let records = self.records(batch)?.collect::<Result<Vec<_>, _>>()?;
                 Ok(Left::Part(batch.with_only(&records, Some(self.horizon))?))
             }
-            Some(_) if header.base_offset >= self.oldest_snapshot => Ok(Left::All),
             Some(horizon) if horizon <= self.now && !self.is_last_of_producer(header) => Ok(Left::Nothing),
             Some(_) => Ok(Left::All),
         }

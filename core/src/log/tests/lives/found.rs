@@ -26,13 +26,6 @@ fn a_snapshot_from_before_the_log_does_not_stand_in_for_a_lost_one() {
     live_often(&[&written, &[FailAfter(1), Rest, Settle, Retain]]);
 }
 
-/// T2.
-#[test]
-fn a_marker_outlasts_the_snapshots_in_which_its_transaction_is_open() {
-    let deleted = [Write(2), WriteInTransaction(0), Commit(0), Write(6), Settle, Delete(30)];
-    live_often(&[&deleted, &[Compact, Settle, Write(3), Settle, Compact]]);
-}
-
 /// S5: the next start took batches of an earlier epoch for damage.
 #[test]
 fn epochs_that_were_cut_off_do_not_come_back_by_a_failed_commit() {

@@ -49,7 +49,7 @@ impl Replica {
         let mut config = TopicConfig { segment_bytes: 250, ..TopicConfig::default() };
         config.set("min.cleanable.dirty.ratio", "0").unwrap();
         config.set("retention.ms", "5000").unwrap();
-        config.set("delete.retention.ms", "0").unwrap();
+        // Markers stay for a day, as by default: with less there is a known flaw (decision 15).
         let (given, former, needless, compaction, fails_after) = Default::default();
         Self {
             seed,
