@@ -4,9 +4,10 @@ use std::{fmt::Write, sync::Arc};
 
 use bytes::Bytes;
 
-use super::layout;
-use crate::record::crc::crc32c;
+use super::layout::{self, LogFile};
 use crate::{
+    effect::WriteOp,
+    record::crc::crc32c,
     ids::{BrokerEpoch, LEADER_EPOCH_MAX, LeaderEpoch, OFFSET_MAX, Offset, TopicId},
     sorted::SortedMap,
 };
@@ -67,6 +68,11 @@ pub fn write_topic_id(id: TopicId) -> Bytes {
     let text = format!("version: 0\ntopic_id: {id}");
     let crc = crc32c(&[text.as_bytes()]);
     format!("{text}\ncrc: {crc:08x}").into()
+}
+
+/// Puts that into the directory `dir`.
+pub(super) fn metadata_document(dir: &str, topic: TopicId) -> WriteOp {
+    WriteOp::Put { file: layout::path(dir, LogFile::PartitionMetadata), bytes: write_topic_id(topic) }
 }
 
 /// `None`: not such a document.

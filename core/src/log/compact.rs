@@ -316,6 +316,9 @@ impl Writing {
         for aborted in aborted.filter(|aborted| self.gone.binary_search(&aborted.last_offset).is_err()) {
             self.segment.aborted_mut().push(*aborted);
         }
+        if let Some(marker) = self.gone.last() {
+            log.drop_snapshots_before(dir, *marker);
+        }
         log.begin_swap(dir, replaced, self.segment, self.file);
     }
 }

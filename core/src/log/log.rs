@@ -297,7 +297,7 @@ impl Log {
         let header = *batch.header();
         let mut ops = Vec::with_capacity(4);
         if !self.has_metadata {
-            ops.push(metadata_document(&self.dir, self.id.topic));
+            ops.push(checkpoint::metadata_document(&self.dir, self.id.topic));
         }
         let mut pending =
             Pending { end: 0, segment: self.active.mark(), has_rolled: false, has_begun_epoch: false, producer: None };
@@ -423,9 +423,4 @@ impl Log {
         dir.remove_log(self.id, self.rewrites);
         turn.note(Event::LogRemoved { topic: self.id.topic, partition: self.id.partition });
     }
-}
-
-/// `partition.metadata` in the directory `dir`.
-pub(super) fn metadata_document(dir: &str, topic: TopicId) -> WriteOp {
-    WriteOp::Put { file: layout::path(dir, LogFile::PartitionMetadata), bytes: checkpoint::write_topic_id(topic) }
 }

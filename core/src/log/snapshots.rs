@@ -47,10 +47,14 @@ impl Log {
         dir.enqueue(ops, None, false);
     }
 
-    /// Those that the log can be read on from, rising. What came after an older one is not all there any more.
-    pub(super) fn serving_snapshots(&self) -> impl Iterator<Item = Offset> {
-        let first = self.segment_of(0).base_offset();
-        self.snapshots.iter().copied().filter(move |offset| *offset >= first)
+    /// Compaction is about to take the marker at `marker`. Whoever read on from a snapshot before it might find a transaction that never
+    /// ends (T2), so those go first.
+    pub(super) fn drop_snapshots_before(&mut self, dir: &mut LogDir, marker: Offset) {
+        let count = self.snapshots.partition_point(|offset| *offset <= marker);
+        for offset in self.snapshots.drain(..count) {
+            dir.retire([layout::path(&self.dir, LogFile::Snapshot(offset))]);
+        }
+        dir.queue_retired();
     }
 
     /// The newest that is there for certain; 0 without one.

@@ -86,7 +86,9 @@ impl Truncation {
     }
 
     fn look_for_snapshots(&mut self, log: &Log) {
-        self.snapshots = Some(log.serving_snapshots().filter(|offset| *offset <= self.to).collect());
+        // What came after an older one is not all there any more.
+        let serving = log.segment_of(0).base_offset()..=self.to;
+        self.snapshots = Some(log.snapshots.iter().copied().filter(|offset| serving.contains(offset)).collect());
     }
 
     /// Reads on as far as memory has it.

@@ -33,9 +33,9 @@ use crate::{
     turn::Turn,
 };
 
-/// So long after its time a Fetch still reads on through holes. Then it gives the last as a batch without records: a reader who
-/// timed out would begin at the first again.
-const HOLES_PATIENCE: Duration = Duration::from_secs(5);
+/// So long after its time a Fetch still loads more: on through holes, or again a file that is being replaced. Then it gives what it has,
+/// the last hole as a batch without records: a reader who timed out would begin at the first again.
+const OVERTIME_MAX: Duration = Duration::from_secs(5);
 
 #[derive(Clone, Debug, Default)]
 pub(in crate::broker) struct FetchWaits {
@@ -293,7 +293,7 @@ impl FetchWaits {
         for ColdFetch { fetching, found, is_stale, is_unsure, .. } in done {
             let ask = fetching.ask;
             turn.note(Event::RequestReleased { request: ask.request, expired });
-            let has_time = turn.now.monotonic < fetching.deadline + HOLES_PATIENCE;
+            let has_time = turn.now.monotonic < fetching.deadline + OVERTIME_MAX;
             let handled = match expired {
                 false if is_stale || (is_unsure && has_time) => self.look(turn, topics, fetching),
                 false if !found.cold.is_empty() && has_time => self.load(turn, topics, fetching, found),

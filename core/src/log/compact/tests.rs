@@ -12,12 +12,12 @@ use super::*;
 use crate::{
     effect::{Input, StorageErrorKind},
     log::{
-        CommitOutcome, Mark, OpenLog, Origin,
+        OpenLog, Origin,
         aborted::AbortedTransaction,
         tests::{
             check::{assert_epochs_are_the_batches, assert_indexes_are_fresh, read_from},
             follower::truncate,
-            world::{Fault, World},
+            world::{Ended, Fault, World},
         },
     },
     record::{BatchBuilder, Compression, ProducerStamp, Record, internal::TransactionMarker},

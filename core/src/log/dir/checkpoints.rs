@@ -4,7 +4,7 @@ use super::{LogDir, Mark};
 use crate::{
     effect::{FileName, WriteOp},
     ids::{Offset, TopicPartition},
-    log::{checkpoint, layout, log::metadata_document},
+    log::{checkpoint, layout},
     sorted::{SortedMap, SortedSet},
 };
 
@@ -30,7 +30,7 @@ impl LogDir {
     /// But for those whose names are still of `garbage`.
     pub(super) fn queue_owed_metadata(&mut self, garbage: &SortedSet<FileName>) {
         for id in std::mem::take(&mut self.owed_metadata) {
-            match self.names.get(&id).map(|name| metadata_document(name, id.topic)) {
+            match self.names.get(&id).map(|name| checkpoint::metadata_document(name, id.topic)) {
                 Some(WriteOp::Put { file, .. }) if garbage.contains(&file) => self.owe_metadata(id),
                 Some(document) => self.enqueue([document], None, true),
                 None => {}

@@ -23,7 +23,7 @@ use crate::{
         dir::DirOptions,
         layout::{self, LogFile},
         leader_epoch::LeaderEpochs,
-        log::{LogParts, metadata_document},
+        log::LogParts,
         producer_state::ProducerState,
         segment::Segment,
     },
@@ -389,7 +389,7 @@ impl LogRecovery {
                     self.remove(file);
                 }
             }
-            self.write.push(metadata_document(&self.dir, self.id.topic));
+            self.write.push(checkpoint::metadata_document(&self.dir, self.id.topic));
         }
         self.stage = Stage::Epochs;
         Ok(())

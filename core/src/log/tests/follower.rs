@@ -7,11 +7,11 @@ use super::{
 };
 use crate::{
     config::TopicConfig,
-    effect::{Input, WriteOp},
+    effect::WriteOp,
     error::ErrorCode,
     ids::*,
     log::{
-        CommitOutcome, FollowerBatches, Log, LogDir, Mark, OpenLog, Truncation, TruncationNeeds, checkpoint, layout,
+        FollowerBatches, Log, LogDir, OpenLog, Truncation, TruncationNeeds, checkpoint, layout,
     },
     record::{Batch, internal::TransactionMarker},
     rng::Rng,
@@ -104,24 +104,8 @@ impl Follower {
         self.dir.issue(&mut self.world.turn());
         while self.world.next_call().is_some() {
             let Some(input) = self.world.perform() else { return false };
-            let turn = &mut self.world.turn();
-            let outcome = match input {
-                Input::Committed { io } => self.dir.on_committed(turn, io),
-                Input::Failed { io, why } => self.dir.on_failed(turn, io, why),
-                other => panic!("{other:?}"),
-            };
-            match outcome {
-                Some(CommitOutcome::Committed(marks)) => {
-                    for mark in marks {
-                        if let Mark::LogEnd(_, end) = mark {
-                            self.log.on_committed(end);
-                        }
-                    }
-                }
-                Some(CommitOutcome::Failed { .. }) => self.log.take_back(turn, &mut self.dir),
-                None => {}
-            }
-            self.dir.issue(turn);
+            self.world.tell(&mut self.dir, &mut self.log, input);
+            self.dir.issue(&mut self.world.turn());
         }
         true
     }

@@ -9,7 +9,7 @@ use crate::{
     effect::*,
     error::Fatal,
     ids::*,
-    log::{DirOptions, OpenLog, Opened, Recovery, RecoveryStep},
+    log::{CommitOutcome, DirOptions, Log, LogDir, Mark, OpenLog, Opened, Recovery, RecoveryStep},
     record::{Batch, BatchBuilder, Compression, ProducerStamp},
     rng::Rng,
     time::*,
@@ -25,6 +25,14 @@ pub(crate) enum Fault {
     Unknown(bool),
     /// Power is lost while it is being done, or (true) when a commit was done, durable as it asked to be.
     Crash(bool),
+}
+
+/// How a storage call ended.
+pub(crate) enum Ended {
+    Committed,
+    TakenBack,
+    /// `None`: it failed.
+    Loaded(IoId, Option<Bytes>),
 }
 
 pub(crate) struct World {
@@ -85,6 +93,35 @@ impl World {
     pub(crate) fn next_call(&mut self) -> Option<&Effect<NodeAnswer>> {
         self.queue.extend(self.effects.drain(..));
         self.queue.front()
+    }
+
+    /// Tells a dir and its only log what storage has answered, as `Partitions` does.
+    pub(crate) fn tell(&mut self, dir: &mut LogDir, log: &mut Log, input: Input<()>) -> Ended {
+        let turn = &mut self.turn();
+        let (io, outcome) = match input {
+            Input::Committed { io } => (io, dir.on_committed(turn, io)),
+            Input::Failed { io, why } => (io, dir.on_failed(turn, io, why)),
+            Input::Loaded { io, bytes } => {
+                dir.on_loaded(turn, io, &bytes);
+                return Ended::Loaded(io, Some(bytes));
+            }
+            other => panic!("{other:?}"),
+        };
+        match outcome {
+            Some(CommitOutcome::Committed(marks)) => {
+                marks.into_iter().for_each(|mark| match mark {
+                    Mark::LogEnd(_, end) => log.on_committed(end),
+                    Mark::Compacted(_) => log.on_compacted(turn, dir),
+                    _ => {}
+                });
+                Ended::Committed
+            }
+            Some(CommitOutcome::Failed { .. }) => {
+                log.take_back(turn, dir);
+                Ended::TakenBack
+            }
+            None => Ended::Loaded(io, None),
+        }
     }
 
     /// Does the next storage call. `None`: there is none, or power was lost.

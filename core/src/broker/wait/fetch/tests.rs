@@ -81,9 +81,7 @@ fn what_was_loaded_while_the_log_lost_its_end_is_read_anew() {
     assert_eq!(told(&answer), (0, true, 0));
 }
 
-/// T2: nobody knows any more what was aborted there.
-#[test]
-fn nothing_is_given_of_a_log_that_went_while_it_was_loaded() {
+fn loading_a_deleted_topic() -> TestBroker {
     let mut broker = TestBroker::cold();
     let topic = broker.with_topic("one", 1, &[]);
     broker.append(topic, 0, &[1, 2]);
@@ -92,20 +90,20 @@ fn nothing_is_given_of_a_log_that_went_while_it_was_loaded() {
         let changes = topics.catalog.delete_topic(topic).unwrap();
         topics.carry_out(turn, changes);
     });
+    broker
+}
+
+/// T2: nobody knows any more what was aborted there.
+#[test]
+fn nothing_is_given_of_a_log_that_went_while_it_was_loaded() {
+    let mut broker = loading_a_deleted_topic();
     let [answer] = broker.load().try_into().unwrap();
     assert_eq!(told(&answer), (ErrorCode::UnknownTopicOrPartition.code(), false, 0));
 }
 
 #[test]
 fn a_log_that_has_the_name_of_the_one_that_was_loaded_is_read_anew() {
-    let mut broker = TestBroker::cold();
-    let topic = broker.with_topic("one", 1, &[]);
-    broker.append(topic, 0, &[1, 2]);
-    assert!(fetch(&mut broker, 0).is_parked());
-    broker.turn(|topics, turn| {
-        let changes = topics.catalog.delete_topic(topic).unwrap();
-        topics.carry_out(turn, changes);
-    });
+    let mut broker = loading_a_deleted_topic();
     let topic = broker.with_topic("one", 1, &[]);
     broker.append(topic, 0, &[3, 4]);
     assert!(broker.load().is_empty());
@@ -137,7 +135,7 @@ fn what_may_be_of_a_compacted_file_is_not_given_with_the_aborts_of_the_old_one()
     assert!(broker.topics.partitions.iter().all(|partition| partition.log().is_swapping()));
     assert!(fetch(&mut broker, 0).is_parked());
     assert!(broker.load().is_empty());
-    broker.now.monotonic = broker.now.monotonic + 2 * HOLES_PATIENCE;
+    broker.now.monotonic = broker.now.monotonic + 2 * OVERTIME_MAX;
     let [late] = broker.load().try_into().unwrap();
     assert_eq!(told(&late), (0, false, 0));
     assert!(fetch(&mut broker, 0).is_parked());

@@ -76,29 +76,8 @@ impl Broker {
     }
 
     pub fn take(&mut self, input: Input<()>) -> Option<(IoId, Option<Bytes>)> {
-        let turn = &mut self.world.turn();
-        let outcome = match input {
-            Input::Committed { io } => self.dir.on_committed(turn, io),
-            Input::Failed { io, why } => match self.dir.on_failed(turn, io, why) {
-                Some(outcome) => Some(outcome),
-                None => return Some((io, None)),
-            },
-            Input::Loaded { io, bytes } => {
-                self.dir.on_loaded(turn, io, &bytes);
-                return Some((io, Some(bytes)));
-            }
-            other => panic!("{other:?}"),
-        };
-        match outcome {
-            Some(CommitOutcome::Committed(marks)) => marks.into_iter().for_each(|mark| match mark {
-                Mark::LogEnd(_, end) => self.log.on_committed(end),
-                Mark::Compacted(_) => self.log.on_compacted(turn, &mut self.dir),
-                _ => {}
-            }),
-            Some(CommitOutcome::Failed { .. }) => self.log.take_back(turn, &mut self.dir),
-            None => {}
-        }
-        None
+        let Ended::Loaded(io, bytes) = self.world.tell(&mut self.dir, &mut self.log, input) else { return None };
+        Some((io, bytes))
     }
 
     /// `None`: power was lost, or the log was left as it is.

@@ -75,3 +75,10 @@ fn a_replica_may_move_away_at_any_step_of_a_compaction() {
 fn no_transaction_is_open_in_a_log_of_which_nothing_could_be_kept() {
     live_often(&[&[WriteInTransaction(0), Settle, FailAfter(0), Commit(0), DeleteAll]]);
 }
+
+/// T2: a start read on from a snapshot in which the transaction was open.
+#[test]
+fn no_snapshot_outlasts_a_marker_behind_it() {
+    let written = [Write(2), WriteInTransaction(0), Commit(0), Write(6), Settle, Delete(30)];
+    live_often(&[&written, &[Compact, Settle, Write(3), Settle, Compact]]);
+}

@@ -9,14 +9,14 @@ use crate::{
     effect::{Effect, Input, StorageErrorKind, WriteOp},
     ids::*,
     log::{
-        CommitOutcome, DirState, Log, LogDir, Mark,
+        DirState, Log, LogDir,
         compact::{self, Compaction},
         layout::{self, LogFile},
         tests::{
             check,
             disk::Disk,
             follower::{Follower, listed, open, truncate},
-            world::{Fault, World},
+            world::{Ended, Fault, World},
         },
     },
     record::{Batch, BatchBuilder, Compression, ProducerStamp, internal::TransactionMarker},
@@ -49,7 +49,7 @@ impl Replica {
         let mut config = TopicConfig { segment_bytes: 250, ..TopicConfig::default() };
         config.set("min.cleanable.dirty.ratio", "0").unwrap();
         config.set("retention.ms", "5000").unwrap();
-        // Markers stay for a day, as by default: with less there is a known flaw (decision 15).
+        config.set("delete.retention.ms", "0").unwrap();
         let (given, former, needless, compaction, fails_after) = Default::default();
         Self {
             seed,
@@ -219,30 +219,16 @@ impl Replica {
     }
 
     fn on_input(&mut self, input: Input<()>) {
-        let (turn, epoch) = (&mut self.world.turn(), self.dir.epoch());
-        let (io, outcome, bytes) = match input {
-            Input::Committed { io } => (io, self.dir.on_committed(turn, io), None),
-            Input::Failed { io, why } => (io, self.dir.on_failed(turn, io, why), None),
-            Input::Loaded { io, bytes } => {
-                self.dir.on_loaded(turn, io, &bytes);
-                (io, None, Some(bytes))
-            }
-            other => panic!("{other:?}"),
-        };
-        match outcome {
-            Some(CommitOutcome::Committed(marks)) => marks.into_iter().for_each(|mark| match mark {
-                Mark::LogEnd(_, end) => self.log.on_committed(end),
-                Mark::Compacted(_) => self.log.on_compacted(turn, &mut self.dir),
-                _ => {}
-            }),
-            Some(CommitOutcome::Failed { .. }) => {
+        let epoch = self.dir.epoch();
+        match self.world.tell(&mut self.dir, &mut self.log, input) {
+            Ended::Committed => {}
+            Ended::TakenBack => {
                 if let Some(mut running) = self.compaction.take() {
                     running.give_up(&mut self.dir, false);
                 }
-                self.log.take_back(turn, &mut self.dir);
                 self.given = self.given.below(self.log.log_end_offset());
             }
-            None => {
+            Ended::Loaded(io, bytes) => {
                 if let Some(running) = self.compaction.as_mut().filter(|running| running.is_loading(io)) {
                     let step = running.on_loaded(&mut self.dir, Some(&self.log), bytes.as_ref());
                     self.on_compaction_step(step);
