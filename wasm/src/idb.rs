@@ -179,35 +179,24 @@ impl Storage for IdbStorage {
         let inner = Rc::clone(&self.0);
         let (ended, last) = oneshot::channel::<()>();
         let before = inner.last.replace(last.shared());
-        let (committed, result) = oneshot::channel();
-        let mut work = Box::pin(async move {
+        begin(async move {
             let _ = before.await;
             if !inner.slowness.get().is_zero() {
                 sleep(inner.slowness.get()).await;
             }
             let result = inner.commit(&ops, sync).await;
             drop(ended);
-            _ = committed.send(result);
-        });
-        // Begun here, so that the database works while the answers to the commit before go out. Then a task of its own, as
-        // for a load.
-        if work.as_mut().now_or_never().is_none() {
-            spawn_local(work);
-        }
-        async move { result.await.unwrap_or_else(|_| Err(open::gone("the commit was dropped"))) }
+            result
+        })
     }
 
     fn load(&self, file: FileName, at: u64, len: u64) -> impl Future<Output = Result<Bytes, StorageError>> {
         let inner = Rc::clone(&self.0);
         let before = inner.last.borrow().clone();
-        // A task of its own: its transaction makes a second request in the first one's microtask, and would be over by
-        // the time a loop that polls many futures comes round.
-        let (loaded, result) = oneshot::channel();
-        spawn_local(async move {
+        begin(async move {
             let _ = before.await;
-            _ = loaded.send(inner.load(&file, at, len).await);
-        });
-        async move { result.await.unwrap_or_else(|_| Err(open::gone("the load was dropped"))) }
+            inner.load(&file, at, len).await
+        })
     }
 
     fn list(&self, prefix: String) -> impl Future<Output = Result<Vec<Entry>, StorageError>> {
@@ -219,6 +208,20 @@ impl Storage for IdbStorage {
             Ok(inner.directory.borrow().list(&prefix))
         }
     }
+}
+
+/// Begins work at once: so a load sees nothing of a later commit, which may yet abort, and the database works while the answers to the
+/// commit before go out. Then it is a task of its own: a transaction that makes a second request in the first one's microtask would be
+/// over by the time a loop that polls many futures comes round.
+fn begin<T: 'static>(
+    work: impl Future<Output = Result<T, StorageError>> + 'static,
+) -> impl Future<Output = Result<T, StorageError>> {
+    let (done, result) = oneshot::channel();
+    let mut work = Box::pin(async move { _ = done.send(work.await) });
+    if work.as_mut().now_or_never().is_none() {
+        spawn_local(work);
+    }
+    async move { result.await.unwrap_or_else(|_| Err(open::gone("the work was dropped"))) }
 }
 
 /// What the platform threw or reported, as the core understands it.

@@ -81,7 +81,8 @@ impl ClusterDir {
 
 fn keep(file: &Path, text: &str) -> io::Result<()> {
     fs::write(file, text)?;
-    fs::File::open(file)?.sync_all()
+    // With its name.
+    file.ancestors().take(2).try_for_each(|path| fs::File::open(path)?.sync_all())
 }
 
 fn cluster_id(path: &Path) -> io::Result<Option<String>> {

@@ -89,7 +89,7 @@ enum ReadJob {
 pub fn lock(dir: &Path) -> Result<OwnedFd, CannotOpen> {
     let cannot = |why: String| CannotOpen { dir: dir.to_owned(), why };
     let words = |error: io::Error| cannot(error.to_string());
-    fs::create_dir_all(dir).map_err(words)?;
+    make_durably(dir).map_err(words)?;
     fs::read_dir(dir).map_err(words)?;
     let mode = Mode::from_raw_mode(0o644);
     let lock = rustix::fs::open(dir.join(LOCK), OFlags::RDWR | OFlags::CREATE | OFlags::CLOEXEC, mode);
@@ -99,6 +99,14 @@ pub fn lock(dir: &Path) -> Result<OwnedFd, CannotOpen> {
         Err(Errno::WOULDBLOCK) => Err(cannot("another host has it open".to_owned())),
         Err(errno) => Err(words(errno.into())),
     }
+}
+
+/// What is synced in a directory is lost all the same while its own name is not.
+fn make_durably(dir: &Path) -> io::Result<()> {
+    let dir = std::path::absolute(dir)?;
+    let missing = dir.ancestors().take_while(|dir| !dir.exists()).count();
+    fs::create_dir_all(&dir)?;
+    dir.ancestors().skip(1).take(missing).try_for_each(|parent| fs::File::open(parent)?.sync_all())
 }
 
 impl FileStorage {

@@ -101,6 +101,10 @@ impl Cluster {
         self.steer_client()
     }
 
+    pub(super) fn has_cut_link(&self) -> bool {
+        self.0.links.borrow().iter().any(|(.., fault)| *fault == Fault::Cut)
+    }
+
     /// Those worth asking; of them those that serve; of them those at no cut link, at whose other end may be the controller;
     /// of them those that are not made slow. Each only where that leaves any.
     pub(super) fn best_informed<'a>(&self, seats: &'a [Rc<Seat>]) -> Vec<&'a Rc<Seat>> {

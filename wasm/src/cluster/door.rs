@@ -149,6 +149,8 @@ async fn free_copy(name: &str) -> Result<(String, WebLock), Refusal> {
             lock => lock?,
         };
         if is_free(&name).await? {
+            // What a copy of another size has left would be taken for the new one.
+            delete_all(&all_database_names(&name)).await.map_err(Refusal::of_opening)?;
             return Ok((name, lock));
         }
     }

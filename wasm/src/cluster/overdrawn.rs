@@ -20,10 +20,12 @@ const LOOKS: u32 = 70;
 const SHARE: u64 = 10;
 
 impl Cluster {
-    /// Whether there is no room, and the topic takes enough of it.
+    /// Whether there is no room, and the topic takes enough of it and may be deleted.
     pub(super) async fn needs_room_of(&self, topic: &str) -> bool {
         let seats = self.0.seats().unwrap_or_default();
-        if topic.starts_with("__") || !is_out_of_room(&seats).await {
+        let config = self.0.home.options.broker_config(self.0.home.brokers);
+        let may_go = !topic.starts_with("__") && config.is_ok_and(|config| config.delete_topics);
+        if !may_go || !is_out_of_room(&seats).await {
             return false;
         }
         let (mut of_topic, mut of_all) = (0, 0);
@@ -38,7 +40,8 @@ impl Cluster {
     pub(super) async fn make_room_of(&self, topic: &str) -> Result<bool, Refusal> {
         let seats = self.0.seats()?;
         for _ in 0..LOOKS {
-            if !is_out_of_room(&seats).await {
+            // Cuts outlast the brokers, and no decision might follow.
+            if !is_out_of_room(&seats).await || self.has_cut_link() {
                 return Ok(false);
             }
             sleep(LOOK).await;

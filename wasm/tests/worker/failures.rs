@@ -94,6 +94,18 @@ async fn a_failure_at_each_write_undoes_the_commit() {
 }
 
 #[wasm_bindgen_test]
+async fn a_load_sees_nothing_of_a_later_commit_that_aborts() {
+    let storage = fresh("load-before-abort").await;
+    storage.commit(vec![append("a", 0, b"kept")], true).await.unwrap();
+    let load = storage.load("a".into(), 1, 3);
+    fail_puts_from(0, "abort");
+    let committed = storage.commit(vec![WriteOp::Remove { file: "a".into() }, append("b", 0, b"lost")], true).await;
+    mend_puts();
+    assert!(committed.is_err());
+    assert_eq!(load.await.unwrap(), "ept");
+}
+
+#[wasm_bindgen_test]
 async fn a_closed_database_says_so_and_takes_nothing() {
     let storage = fresh("closed").await;
     storage.commit(vec![append("log", 0, b"kept")], true).await.unwrap();

@@ -129,6 +129,19 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
     expect(found).toBe('cannot-open');
   });
 
+  test('nor does it keep the next copy from opening again, which is of another size', async () => {
+    const found = await tab.look(`${IN_PAGE}
+      const copy = () => Cluster.start({ name: 'resized', open: 'copy' });
+      await held(Cluster.import(files.two, { name: 'resized' }));
+      await killed(copy, { what: 'readwrite', ending: 'copy-1.2', nth: 2 });
+      await navigator.locks.request('ottla-cluster-resized-copy-1', () => {});
+      await held(Cluster.import(files.alone, { name: 'resized', replace: true }));
+      await held(copy());
+      await Cluster.delete('resized');
+      return held(Cluster.start({ name: 'resized-copy-1' })).finally(() => Cluster.delete('resized-copy-1'));`);
+    expect(found).toBe('alone');
+  });
+
   test('a damaged pointer is not taken for a browser without storage, and can be deleted', async () => {
     const found = await tab.look(`${IN_PAGE}
       await new Promise(made => (indexedDB.open('ottla-odd.shelf', 1).onsuccess = ({ target }) => made(target.result.close())));

@@ -69,18 +69,44 @@ describe.each(BROWSERS)('in %s', (browserName, startBrowser) => {
     expect(found).toEqual({ refused: 'KAFKA_STORAGE_ERROR', ends: ['t 10'], missing: [] });
   });
 
-  test('W01: a cluster starts by the room that it kept back, where others have taken all else', async () => {
+  test('W01: but one that may not be deleted keeps its records there, too', async () => {
+    const found = await tab.look<object>(`${PRELUDE}
+      const faults = (${INSTALL_FAULTS})();
+      await Cluster.delete('forbidden');
+      const config = { 'delete.topic.enable': 'false' };
+      const cluster = await withoutWorker(() => Cluster.start({ name: 'forbidden', config }));
+      await cluster.createTopic({ name: 't', partitions: 1 });
+      const large = () => cluster.produce({ topic: 't', partition: 0, records: [{ value: new Uint8Array(900_000) }] });
+      for (let batch = 0; batch < 3; batch++) await large();
+      faults.arm('overdrawn', 1);
+      await refusal(large());
+      await rest(4_000);
+      const isRefused = await cluster.deleteTopic('t').then(() => false, () => true);
+      cluster.kill();
+      const again = await Cluster.start({ name: 'forbidden' });
+      const [{ partitions }] = await again.topics();
+      await again.stop();
+      return { isRefused, end: partitions[0].logEnd };`);
+    expect(found).toEqual({ isRefused: true, end: 3 });
+  });
+
+  test('W01: a cluster starts by the room that it kept back, where others have taken all else, and retention makes more', async () => {
     const found = await tab.look<object>(`${PRELUDE}
       const faults = (${INSTALL_FAULTS})();
       await Cluster.delete('crowded');
       const start = () => withoutWorker(() => Cluster.start({ name: 'crowded' }));
       let cluster = await start();
-      await cluster.createTopic({ name: 't', partitions: 1 });
+      for (const name of ['t', 'large']) await cluster.createTopic({ name, partitions: 1 });
       await send(cluster, 0, 5);
+      for (let batch = 0; batch < 3; batch++)
+        await cluster.produce({ topic: 'large', partition: 0, records: [{ value: new Uint8Array(900_000) }] });
       cluster.kill();
       faults.arm('quota', 1);
       cluster = await start();
-      const result = { why: (await cluster.status()).why, missing: await missing(cluster) };
+      const { why } = await cluster.status();
+      await cluster.alterConfigs('large', { 'retention.ms': '1' });
+      while ((await refusal(send(cluster, 0, 5))) !== 'nothing') await rest(200);
+      const result = { why, missing: await missing(cluster) };
       await cluster.stop();
       return result;`);
     expect(found).toEqual({ why: 'no-space', missing: [] });

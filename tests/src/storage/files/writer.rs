@@ -115,7 +115,12 @@ impl Writer {
             let found = found?;
             let Ok(name) = found.file_name().to_str() else { continue };
             let path = if dir.is_empty() { name.to_owned() } else { format!("{dir}/{name}") };
-            match found.file_type() {
+            let kind = match found.file_type() {
+                // Not every file system says it with the name.
+                FileType::Unknown => FileType::from_raw_mode(self.stat(&path.as_str().into())?.st_mode),
+                kind => kind,
+            };
+            match kind {
                 _ if dir.is_empty() && is_anothers(name) => {}
                 FileType::Directory if name != "." && name != ".." => self.find_below(path, files)?,
                 FileType::RegularFile => files.push(path),
