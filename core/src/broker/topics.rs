@@ -132,6 +132,7 @@ impl Topics {
     /// This broker is one of a cluster: nothing is led here before the controller says so.
     pub fn enter_cluster(&mut self) {
         self.catalog.enter_cluster();
+        self.partitions.awaits_configs = true;
         self.withhold();
     }
 
@@ -144,8 +145,12 @@ impl Topics {
         if was_placed && !is_placed {
             self.withhold();
         }
+        let was_fenced = self.is_fenced();
         let changes = self.catalog.follow(image, end);
         if is_placed {
+            if std::mem::take(&mut self.partitions.awaits_configs) || (was_fenced && !self.is_fenced()) {
+                self.topic_ids().into_iter().for_each(|id| self.configure_partitions(turn, id));
+            }
             let moved = self.partitions.set_peers(turn, peers_of(&self.catalog, image, &self.dir));
             self.touched.extend(moved);
         }
@@ -155,6 +160,10 @@ impl Topics {
         if is_placed && !was_placed {
             self.begin_placed(turn);
         }
+    }
+
+    fn is_fenced(&self) -> bool {
+        self.catalog.image().and_then(|image| image.broker(self.catalog.broker)).is_some_and(|me| me.is_fenced)
     }
 
     fn withhold(&mut self) {
@@ -293,18 +302,21 @@ impl Topics {
     pub fn new_topic(&self, name: &str, brokers_expected: u16) -> NewTopic {
         let new = NewTopic { name: name.to_owned(), partitions: -1, replication_factor: -1, ..NewTopic::default() };
         let config = &self.catalog.config;
-        let (partitions, replicas, segment_bytes) = match name {
+        let (partitions, replicas, segment_bytes, compression) = match name {
             OFFSETS_TOPIC => {
-                (config.offsets_partitions, config.offsets_replication_factor, config.offsets_segment_bytes)
+                (config.offsets_partitions, config.offsets_replication_factor, config.offsets_segment_bytes, "producer")
             }
             TRANSACTIONS_TOPIC => {
                 let replicas = config.transactions_replication_factor;
-                (config.transactions_partitions, replicas, config.transactions_segment_bytes)
+                (config.transactions_partitions, replicas, config.transactions_segment_bytes, "uncompressed")
             }
             _ => return new,
         };
-        let mut overrides =
-            vec![("cleanup.policy", "compact".to_owned()), ("segment.bytes", segment_bytes.to_string())];
+        let mut overrides = vec![
+            ("cleanup.policy", "compact".to_owned()),
+            ("compression.type", compression.to_owned()),
+            ("segment.bytes", segment_bytes.to_string()),
+        ];
         if name == TRANSACTIONS_TOPIC {
             overrides.push(("min.insync.replicas", config.transactions_min_in_sync.to_string()));
             // Whatever other topics may lose: a decision that was told must not be forgotten.
@@ -358,11 +370,8 @@ impl Topics {
     fn create_partitions(&mut self, turn: &mut Turn<'_>, topic: &Topic, from: PartitionIndex) {
         for partition in from..topic.partitions {
             let id = TopicPartition { topic: topic.id, partition };
-            let config = Arc::clone(&topic.config);
-            match self.partitions.get_mut(id) {
-                // Its log was opened before anybody could say what it is.
-                Some(found) => found.reconfigure(turn, &mut self.dir, config),
-                None => self.create_partition(turn, id),
+            if self.partitions.get(id).is_none() {
+                self.create_partition(turn, id);
             }
         }
     }
@@ -401,13 +410,24 @@ impl Topics {
     }
 
     fn on_topic_configured(&mut self, turn: &mut Turn<'_>, id: TopicId) {
-        let Some(topic) = self.catalog.topic(id) else { return };
         turn.note(Event::ConfigChanged { topic: id });
+        if !self.partitions.awaits_configs {
+            self.configure_partitions(turn, id);
+        }
+    }
+
+    fn configure_partitions(&mut self, turn: &mut Turn<'_>, id: TopicId) {
+        let Some(topic) = self.catalog.topic(id) else { return };
+        // R12: it may be catching up, and this retention long taken back (decision 42). Without room it cannot wait to find out.
+        let may_be_past = self.is_fenced() && self.dir.state() == DirState::Online;
         for partition in 0..topic.partitions {
             let id = TopicPartition { topic: id, partition };
             if let Some(found) = self.partitions.get_mut(id) {
                 self.touched.insert(id);
-                found.reconfigure(turn, &mut self.dir, Arc::clone(&topic.config));
+                match may_be_past {
+                    true => found.take_config(turn, Arc::clone(&topic.config)),
+                    false => found.reconfigure(turn, &mut self.dir, Arc::clone(&topic.config)),
+                }
             }
         }
     }
@@ -415,8 +435,11 @@ impl Topics {
     /// A broker's value is the default of every topic that does not set its own.
     fn on_broker_configured(&mut self, turn: &mut Turn<'_>) {
         self.partitions.configure_cleaner(self.catalog.running_config());
-        let ids: Vec<TopicId> = self.catalog.topics().map(|topic| topic.id).collect();
-        ids.into_iter().for_each(|id| self.on_topic_configured(turn, id));
+        self.topic_ids().into_iter().for_each(|id| self.on_topic_configured(turn, id));
+    }
+
+    fn topic_ids(&self) -> Vec<TopicId> {
+        self.catalog.topics().map(|topic| topic.id).collect()
     }
 }
 

@@ -133,7 +133,11 @@ fn requests_of(markings: Vec<Marking>) -> Vec<Vec<Marking>> {
 impl Topics {
     fn whereabouts(&self, (topic, partition): &NamedPartition) -> Whereabouts {
         let found = self.catalog.topic_named(topic).filter(|found| (0..found.partitions).contains(partition));
-        let Some(found) = found else { return Whereabouts::Gone };
+        let Some(found) = found else {
+            // T3: a crash may undo what a broker on its own has decided, and bring the topic back with its transaction open.
+            let is_certain = self.catalog.image().is_some() || self.committed_version() >= self.catalog.version();
+            return if is_certain { Whereabouts::Gone } else { Whereabouts::Nowhere };
+        };
         self.leader_of(TopicPartition { topic: found.id, partition: *partition })
             .map_or(Whereabouts::Nowhere, Whereabouts::At)
     }
@@ -149,7 +153,20 @@ impl Topics {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::record::internal::TransactionMarker;
+    use crate::{broker::tests::TestBroker, record::internal::TransactionMarker};
+
+    #[test]
+    fn a_topic_needs_its_markers_until_its_deletion_is_durable() {
+        let (mut broker, named) = (TestBroker::new(), ("one".into(), 0));
+        let topic = broker.with_topic("one", 1, &[]);
+        broker.turn(|topics, turn| {
+            let changes = topics.catalog.delete_topic(topic).unwrap();
+            topics.carry_out(turn, changes);
+            assert_eq!(topics.whereabouts(&named), Whereabouts::Nowhere);
+        });
+        broker.commit();
+        assert_eq!(broker.turn(|topics, _| topics.whereabouts(&named)), Whereabouts::Gone);
+    }
 
     #[test]
     fn many_markers_travel_in_several_requests() {

@@ -9,7 +9,8 @@
 //! What is prepared and committed is decided: whoever coordinates next sends the markers again until they are there (T3, T8).
 //!
 //! Differs from Kafka: a request is decided on what was decided before it, though that is not yet committed, where Kafka's is
-//! told to come again (CONCURRENT_TRANSACTIONS). It is answered once all of it is.
+//! told to come again (CONCURRENT_TRANSACTIONS). It is granted once all of it is, and refused at once. A coordinator that
+//! a partition calls fenced sends its marker again until it hears of its successor; Kafka's gives up.
 
 mod clock;
 mod end;

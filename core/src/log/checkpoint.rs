@@ -7,8 +7,8 @@ use bytes::Bytes;
 use super::layout::{self, LogFile};
 use crate::{
     effect::WriteOp,
-    record::crc::crc32c,
     ids::{BrokerEpoch, LEADER_EPOCH_MAX, LeaderEpoch, OFFSET_MAX, Offset, TopicId},
+    record::crc::crc32c,
     sorted::SortedMap,
 };
 

@@ -2,6 +2,9 @@
 //!
 //! R10: nothing at or above the high watermark is removed. Files go only after the new start is durable, so that
 //! recovery never takes a half done removal for a hole.
+//!
+//! Differs from Kafka: another retention is applied at once, not at the next check. A segment whose records have no timestamps is as old
+//! as this run of the broker, where Kafka goes by the file's time.
 
 use std::sync::Arc;
 

@@ -47,7 +47,7 @@ struct SegmentState {
     /// The largest timestamp so far, and the last offset of the first batch that has it.
     max_timestamp: Timestamp,
     max_timestamp_offset: Offset,
-    /// The first batch's largest timestamp: from it the age is counted.
+    /// The largest timestamp of the first batch that has one: from it the age is counted.
     first_timestamp: Option<Timestamp>,
 }
 
@@ -227,7 +227,8 @@ impl Segment {
         let state = &mut self.state;
         let relative = |offset| relative(self.base_offset, offset).unwrap_or(i32::MAX as u32);
         let (first, last) = (relative(batch.base_offset), relative(batch.last_offset()));
-        if state.size == 0 {
+        // A replica that is made of a compacted log begins with batches that have neither records nor a time.
+        if state.max_timestamp == Timestamp::NONE {
             state.first_timestamp = Some(batch.max_timestamp);
         }
         if batch.max_timestamp > state.max_timestamp {
@@ -313,9 +314,10 @@ impl Segment {
         position
     }
 
-    /// Sets what only the first batch tells.
+    /// Sets what only the first batch tells. Where that has no time, the first that the index knows is near enough.
     pub fn set_first_timestamp(&mut self, timestamp: Timestamp) {
-        self.state.first_timestamp = Some(timestamp);
+        let indexed = self.times.entries().next().filter(|_| timestamp == Timestamp::NONE);
+        self.state.first_timestamp = Some(indexed.map_or(timestamp, |(first, _)| first));
     }
 }
 

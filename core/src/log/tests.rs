@@ -7,5 +7,6 @@ pub(super) mod follower;
 mod lives;
 mod mending;
 mod reading;
+mod rolling;
 mod truncate;
 pub(crate) mod world;

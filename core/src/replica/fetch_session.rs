@@ -76,7 +76,8 @@ impl FetchPosition {
 pub struct Told {
     pub high_watermark: Offset,
     pub log_start: Offset,
-    pub has_records: bool,
+    /// It took room in the answer: for records, or for those that then could not be loaded.
+    pub has_had_turn: bool,
     /// An error, or where the logs part: always told.
     pub is_urgent: bool,
     /// The reader knows all there is, until something happens to this partition (`FetchSessions::touch`).

@@ -23,8 +23,8 @@ pub struct ReplicaFetch {
     /// What the leader does not know yet.
     pub named: Vec<(TopicPartition, FetchPosition)>,
     pub forgotten: Vec<TopicPartition>,
-    /// Some are left out for so long. Were it to wait longer at the leader, they would catch up at a fraction of their rate.
-    pub throttled_for: Option<Duration>,
+    /// Some are left out for so long, throttled or refused. Were it to wait longer at the leader, so would they.
+    pub wait_max: Option<Duration>,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -36,8 +36,9 @@ struct Rest {
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Fetcher {
-    /// All that follow this leader.
-    partitions: SortedSet<TopicPartition>,
+    /// All that follow this leader, each with its turn: who got records last is last.
+    partitions: SortedMap<TopicPartition, u64>,
+    last_turn: u64,
     session: i32,
     /// 0: the next request begins a session.
     session_epoch: i32,
@@ -55,7 +56,7 @@ pub(super) struct Fetcher {
 
 impl Fetcher {
     pub fn add(&mut self, id: TopicPartition) {
-        self.partitions.insert(id);
+        self.partitions.insert(id, 0);
         self.refused.remove(&id);
         self.changed.insert(id);
     }
@@ -74,7 +75,7 @@ impl Fetcher {
 
     /// Its position may be another.
     pub fn touch(&mut self, id: TopicPartition) {
-        if self.partitions.contains(&id) {
+        if self.partitions.contains_key(&id) {
             self.changed.insert(id);
         }
     }
@@ -93,18 +94,18 @@ impl Fetcher {
         self.end_rests(now);
         // A Fetch that went without them would keep what they have from the leader for as long as it waits there. All
         // that one answer brought is written at once, and no other comes before the next Fetch.
-        if self.changed.iter().filter_map(|id| partition(*id)).any(Partition::is_writing) {
+        let following = self.changed.iter().filter(|id| self.partitions.contains_key(id));
+        if following.filter_map(|id| partition(*id)).any(Partition::is_writing) {
             return None;
         }
-        let throttled_for = closed_until.and_then(|until| {
-            // The throttle may be raised or taken away meanwhile.
-            let until = until.min(now + BACKOFF);
+        if let Some(until) = closed_until {
             let is_throttled = |id| partition(id).is_some_and(|partition| partition.is_throttled(peers.me));
-            self.rest_all(until, is_throttled).then(|| until.since(now))
-        });
+            // The throttle may be raised or taken away meanwhile.
+            self.rest_all(until.min(now + BACKOFF), is_throttled);
+        }
         if self.session_epoch == 0 {
             self.told.clear();
-            self.changed = self.partitions.clone();
+            self.changed = self.partitions.keys().copied().collect();
         }
         let fetch = self.tell_changes(|id| partition(id)?.fetch_position(now, peers.bytes_to_fetch()));
         // A session without partitions ends by itself.
@@ -115,7 +116,7 @@ impl Fetcher {
             return ends.then_some(fetch);
         }
         self.is_asking = true;
-        Some(ReplicaFetch { throttled_for, ..fetch })
+        Some(ReplicaFetch { wait_max: self.first_rest_end(now).map(|end| end.since(now)), ..fetch })
     }
 
     fn end_rests(&mut self, now: Instant) {
@@ -126,24 +127,30 @@ impl Fetcher {
         }
     }
 
-    /// True if there is any.
-    fn rest_all(&mut self, until: Instant, is_meant: impl Fn(TopicPartition) -> bool) -> bool {
-        let mut is_any = false;
-        for id in self.partitions.iter().filter(|id| is_meant(**id)) {
+    fn first_rest_end(&self, now: Instant) -> Option<Instant> {
+        self.refused.values().filter_map(|rest| rest.until).filter(|until| *until > now).min()
+    }
+
+    fn rest_all(&mut self, until: Instant, is_meant: impl Fn(TopicPartition) -> bool) {
+        for id in self.partitions.keys().filter(|id| is_meant(**id)) {
             self.refused.insert(*id, Rest { length: FIRST_REST, until: Some(until) });
             self.changed.insert(*id);
-            is_any = true;
         }
-        is_any
     }
 
     /// A request that says what the leader was not told: from where on a partition is wanted, or that it is not.
     fn tell_changes(&mut self, wanted: impl Fn(TopicPartition) -> Option<FetchPosition>) -> ReplicaFetch {
         let mut fetch =
             ReplicaFetch { session: self.session, session_epoch: self.session_epoch, ..ReplicaFetch::default() };
+        let mut in_turn = SortedSet::new();
         for id in std::mem::take(&mut self.changed) {
+            // The first may fill the answer. Of those that are in its session the leader keeps the turns itself.
+            let turn = self.partitions.get(&id).filter(|_| !self.told.contains_key(&id));
+            in_turn.insert((turn.copied().unwrap_or(0), id));
+        }
+        for &(_, id) in in_turn.iter() {
             let is_resting = self.refused.get(&id).is_some_and(|rest| rest.until.is_some());
-            let is_wanted = self.partitions.contains(&id) && !is_resting;
+            let is_wanted = self.partitions.contains_key(&id) && !is_resting;
             match wanted(id).filter(|_| is_wanted) {
                 Some(position) if self.told.get(&id) != Some(&position) => {
                     self.told.insert(id, position);
@@ -187,8 +194,12 @@ impl Fetcher {
     }
 
     /// The leader had something for it.
-    pub fn on_taken(&mut self, id: TopicPartition) {
+    pub fn on_taken(&mut self, id: TopicPartition, has_records: bool) {
         self.refused.remove(&id);
+        if let Some(turn) = self.partitions.get_mut(&id).filter(|_| has_records) {
+            self.last_turn += 1;
+            *turn = self.last_turn;
+        }
     }
 
     /// There is no answer, or none to the request as a whole. `is_session`: the session alone was refused.
@@ -202,8 +213,7 @@ impl Fetcher {
     /// When there may be something to ask that there is not now.
     pub fn next_deadline(&self, now: Instant) -> Option<Instant> {
         let rests = Some(self.rests_until).filter(|until| *until > now && !self.partitions.is_empty());
-        let resting = self.refused.values().filter_map(|rest| rest.until).filter(|until| *until > now).min();
-        if self.is_asking { None } else { sooner(rests, resting) }
+        if self.is_asking { None } else { sooner(rests, self.first_rest_end(now)) }
     }
 }
 

@@ -33,6 +33,8 @@ pub struct Partition {
     pub(super) leader_epoch: LeaderEpoch,
     pub(super) role: Role,
     pub(super) config: Arc<TopicConfig>,
+    /// That has another retention than was applied last.
+    is_retention_new: bool,
     /// Consumers read from this replica though it follows.
     pub(super) read_until: Instant,
 }
@@ -64,13 +66,21 @@ impl Partition {
         config: Arc<TopicConfig>,
     ) -> Self {
         let log = Log::create(turn, dir, id, topic_name);
-        Self { log, high_watermark: 0, leader_epoch: dir.epoch(), role: Role::Alone, config, read_until: Instant(0) }
+        Self::open(dir, log, config)
     }
 
     /// A log that recovery opened. All that it holds is durable, so all of it may be read.
     pub fn open(dir: &LogDir, log: Log, config: Arc<TopicConfig>) -> Self {
         let (high_watermark, leader_epoch) = (log.log_end_offset(), dir.epoch());
-        Self { high_watermark, leader_epoch, role: Role::Alone, log, config, read_until: Instant(0) }
+        Self {
+            high_watermark,
+            leader_epoch,
+            role: Role::Alone,
+            log,
+            config,
+            is_retention_new: false,
+            read_until: Instant(0),
+        }
     }
 
     /// It is one replica among others: nothing is known of who leads, nor of what they have but for what was noted of it.
@@ -243,16 +253,21 @@ impl Partition {
         self.log.log_start_offset() != before
     }
 
-    /// Takes a new config: another retention is applied at once, and fewer in sync may be enough.
+    /// Takes a new config, and applies another retention at once.
     pub fn reconfigure(&mut self, turn: &mut Turn<'_>, dir: &mut LogDir, config: Arc<TopicConfig>) {
-        let retention = |config: &TopicConfig| (config.retention, config.retention_bytes, config.cleanup_policy);
-        let is_retained_as_before = retention(&config) == retention(&self.config);
-        self.config = config;
-        self.advance(turn);
+        self.take_config(turn, config);
         // Without room, whoever says the same once more wants another try.
-        if !is_retained_as_before || dir.state() != DirState::Online {
+        if std::mem::take(&mut self.is_retention_new) || dir.state() != DirState::Online {
             self.apply_retention(turn, dir);
         }
+    }
+
+    /// Fewer in sync may be enough by it.
+    pub fn take_config(&mut self, turn: &mut Turn<'_>, config: Arc<TopicConfig>) {
+        let retention = |config: &TopicConfig| (config.retention, config.retention_bytes, config.cleanup_policy);
+        self.is_retention_new |= retention(&config) != retention(&self.config);
+        self.config = config;
+        self.advance(turn);
     }
 
     /// The topic was deleted: queues the removal of every file. The catalog without it must be queued in the same turn.

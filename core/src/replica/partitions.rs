@@ -20,6 +20,10 @@ const FIRST_RETENTION: Duration = Duration::from_secs(30);
 #[derive(Clone, Debug, Default)]
 pub struct Partitions {
     pub(super) partitions: SortedMap<TopicPartition, Partition>,
+    /// They were opened without their topics' configs, and the metadata log has not yet been read up to this run's registration.
+    ///
+    /// R12: nothing is let go of until then, not by the defaults and not by what a topic's config was once.
+    pub awaits_configs: bool,
     retention_at: Option<Instant>,
     checkpoint_at: Option<Instant>,
     expiration_at: Option<Instant>,
@@ -143,7 +147,7 @@ impl Partitions {
         let (now, mut moved) = (turn.now.monotonic, Vec::new());
         dir.on_tick(turn);
         self.retention_at.get_or_insert(now + config.retention_check.min(FIRST_RETENTION));
-        if is_due(&mut self.retention_at, now, config.retention_check) {
+        if is_due(&mut self.retention_at, now, config.retention_check) && !self.awaits_configs {
             let shortened = |(id, of): (&TopicPartition, &mut Partition)| of.apply_retention(turn, dir).then_some(*id);
             moved.extend(self.partitions.iter_mut().filter_map(shortened));
             // A leader deletes records as far as its followers say that they have.

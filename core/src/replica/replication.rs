@@ -151,8 +151,9 @@ impl Partitions {
                 if partition.config().follower_throttled.contains(id.partition, peers.me) {
                     throttles.follower.note(now, peers.throttle.follower, fetched.records.len() as u64);
                 }
+                let has_records = !fetched.records.is_empty();
                 match partition.on_fetched(turn, dir, fetched) {
-                    Ok(()) => fetcher.on_taken(id),
+                    Ok(()) => fetcher.on_taken(id, has_records),
                     Err(_) => fetcher.rest(now, id),
                 }
                 if partition.high_watermark() != before {

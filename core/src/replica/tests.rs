@@ -8,3 +8,4 @@ mod following;
 mod model;
 mod retention;
 mod script;
+mod turns;

@@ -61,12 +61,12 @@ pub(super) struct Throttles {
 }
 
 impl Partitions {
-    /// Whether this leader has nothing for the replica now. One that is in sync is served, or it would not stay so.
-    pub fn is_withheld(&self, now: Instant, partition: &Partition, replica: BrokerId) -> bool {
-        let Some(peers) = self.replication.peers() else { return false };
-        partition.config().leader_throttled.contains(partition.id().partition, peers.me)
-            && self.replication.throttles.leader.closed_until(now, peers.throttle.leader).is_some()
-            && partition.placement().is_some_and(|placement| !placement.in_sync.contains(&replica))
+    /// Until when this leader has nothing for the replica. One that is in sync is served, or it would not stay so.
+    pub fn withheld_until(&self, now: Instant, partition: &Partition, replica: BrokerId) -> Option<Instant> {
+        let peers = self.replication.peers()?;
+        let is_throttled = partition.config().leader_throttled.contains(partition.id().partition, peers.me)
+            && !partition.placement()?.in_sync.contains(&replica);
+        is_throttled.then(|| self.replication.throttles.leader.closed_until(now, peers.throttle.leader))?
     }
 
     /// So much of the partition was sent to a follower.

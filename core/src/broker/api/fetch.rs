@@ -203,7 +203,7 @@ impl Fetching {
     }
 
     /// The broker that follows, if one does.
-    fn replica(&self) -> Option<BrokerId> {
+    pub fn replica(&self) -> Option<BrokerId> {
         match self.reader {
             Reader::Replica { id, .. } => Some(id),
             Reader::Consumer | Reader::Impostor => None,

@@ -14,7 +14,8 @@
 //! - 2 flexible · 3 the id and epoch that a producer has · 4 PRODUCER_FENCED · 5 TRANSACTION_ABORTABLE
 //!
 //! Differs from Kafka
-//! - Kafka tells COORDINATOR_LOAD_IN_PROGRESS while it gets a block; here an idempotent producer's request waits for it.
+//! - Kafka tells COORDINATOR_LOAD_IN_PROGRESS while it gets a block; at a broker on its own an idempotent producer's request waits for it.
+//!   One of a cluster asks for the next block when it has no id left, where Kafka does ahead of that.
 //! - A producer that names an earlier epoch when the epochs are used up is answered as ever; Kafka says UNKNOWN_SERVER_ERROR.
 //! - With too few in-sync replicas of `__transaction_state` the new epoch is written all the same, and counts once more are back,
 //!   though the request has failed; Kafka writes nothing then.

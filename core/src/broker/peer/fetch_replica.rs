@@ -40,7 +40,7 @@ pub(super) fn request(fetch: &ReplicaFetch, replica: FetchingReplica) -> FetchRe
     let mut request = FetchRequest::default();
     request.replica_state.replica_id = replica.broker.0;
     request.replica_state.replica_epoch = replica.broker_epoch;
-    let wait = fetch.throttled_for.map_or(i32::MAX, |span| span.as_millis() as i32 + 1).min(REPLICA_FETCH_WAIT_MS);
+    let wait = fetch.wait_max.map_or(i32::MAX, |span| span.as_millis() as i32 + 1).min(REPLICA_FETCH_WAIT_MS);
     (request.max_wait_ms, request.min_bytes, request.max_bytes) = (wait, BYTES_MIN, BYTES_MAX);
     (request.session_id, request.session_epoch) = (fetch.session, fetch.session_epoch);
     for (id, position) in &fetch.named {

@@ -2,7 +2,7 @@
 
 use super::TestBroker;
 use crate::{
-    controller::image::{Image, PartitionRegistration},
+    controller::image::{Image, PartitionRegistration, ResourceKind},
     decider::Decided,
     ids::*,
     record::internal::metadata::*,
@@ -11,27 +11,32 @@ use crate::{
 const PARTITION: TopicPartition = TopicPartition { topic: TopicId([7; 16]), partition: 0 };
 const ME: BrokerId = BrokerId(1);
 
-fn registered(epoch: BrokerEpoch) -> MetadataRecord {
+fn registered(epoch: BrokerEpoch, fenced: bool) -> MetadataRecord {
     MetadataRecord::RegisterBroker(RegisterBrokerRecord {
         broker_id: ME,
         broker_epoch: epoch,
-        fenced: false,
+        fenced,
         ..RegisterBrokerRecord::default()
     })
+}
+
+/// A broker that has heard nothing yet, and three records by which it has the only replica.
+fn member() -> (TestBroker, Image) {
+    let mut broker = TestBroker::new();
+    broker.topics.enter_cluster();
+    assert_eq!(broker.topics.catalog.broker, ME);
+    let placed = PartitionRegistration::new(vec![ME], vec![DirectoryId::UNASSIGNED], vec![ME]).to_record(PARTITION);
+    let topic = TopicRecord { name: "t".into(), topic_id: PARTITION.topic };
+    let mut image = Image::default();
+    let records = [registered(0, false), MetadataRecord::Topic(topic), MetadataRecord::Partition(placed)];
+    (0..).zip(&records).for_each(|(offset, record)| image.apply(record, offset));
+    (broker, image)
 }
 
 /// R1: its storage failed, and what it lost with that the controller does not know yet.
 #[test]
 fn who_begins_anew_leads_nothing_by_what_was_decided_for_it_before() {
-    let mut broker = TestBroker::new();
-    broker.topics.enter_cluster();
-    let me = broker.topics.catalog.broker;
-    assert_eq!(me, ME);
-    let placed = PartitionRegistration::new(vec![ME], vec![DirectoryId::UNASSIGNED], vec![ME]).to_record(PARTITION);
-    let topic = TopicRecord { name: "t".into(), topic_id: PARTITION.topic };
-    let mut image = Image::default();
-    let records = [registered(0), MetadataRecord::Topic(topic), MetadataRecord::Partition(placed)];
-    (0..).zip(&records).for_each(|(offset, record)| image.apply(record, offset));
+    let (mut broker, mut image) = member();
     let mut follow = |image: &Image, end, registration| {
         broker.turn(|topics, turn| topics.follow(turn, image, end, registration));
         broker.topics.partitions.get(PARTITION).is_some_and(|partition| partition.is_led())
@@ -43,7 +48,29 @@ fn who_begins_anew_leads_nothing_by_what_was_decided_for_it_before() {
     image.apply(&MetadataRecord::PartitionChange(change), 3);
     assert!(!follow(&image, 4, None), "nor by what it had not heard of");
 
-    image.apply(&registered(4), 4);
+    image.apply(&registered(4, false), 4);
     assert!(!follow(&image, 4, Some(4)));
     assert!(follow(&image, 5, Some(4)));
+}
+
+/// R12.
+#[test]
+fn who_is_fenced_applies_only_the_retention_that_holds_when_it_is_back() {
+    let retention = |bytes: &str| {
+        let (resource_type, resource_name) = (ResourceKind::Topic as i8, "t".into());
+        let (name, value) = ("retention.bytes".into(), Some(bytes.into()));
+        MetadataRecord::Config(ConfigRecord { resource_type, resource_name, name, value })
+    };
+    for (last, start) in [("-1", 0), ("0", 1)] {
+        let (mut broker, mut image) = member();
+        broker.turn(|topics, turn| topics.follow(turn, &image, 3, Some(0)));
+        broker.append(PARTITION.topic, 0, &[broker.now.wall.0]);
+        let records = [registered(0, true), retention("0"), retention(last), registered(0, false)];
+        let starts = (3..).zip(records).map(|(offset, record)| {
+            image.apply(&record, offset);
+            broker.turn(|topics, turn| topics.follow(turn, &image, offset + 1, Some(0)));
+            broker.topics.partitions.get(PARTITION).unwrap().log().log_start_offset()
+        });
+        assert_eq!(Vec::from_iter(starts), [0, 0, 0, start]);
+    }
 }

@@ -156,7 +156,7 @@ impl FetchWaits {
             return self.reply(turn, topics, fetching, found);
         }
         turn.note(Event::RequestParked { request: fetching.ask.request, why: WaitReason::MoreBytes });
-        self.park(topics, fetching);
+        self.park(turn.now.monotonic, topics, fetching);
         Handled::Parked
     }
 
@@ -213,13 +213,17 @@ impl FetchWaits {
         sooner(self.parked.next_deadline(), self.cold.next_deadline())
     }
 
-    /// Whose time is over gets what there is.
+    /// Whose time is over gets what there is; whose throttle has opened, if that is enough.
     pub fn expire(&mut self, turn: &mut Turn<'_>, topics: &mut Topics) -> Released {
         let mut released = Vec::new();
         for fetching in self.parked.expire(turn.now.monotonic) {
-            let ask = fetching.ask;
-            turn.note(Event::RequestReleased { request: ask.request, expired: true });
+            let (ask, expired) = (fetching.ask, fetching.deadline <= turn.now.monotonic);
             let found = topics.read_all(turn.now.monotonic, &fetching);
+            if !expired && found.cold.is_empty() && !found.is_enough_for(&fetching) {
+                self.park(turn.now.monotonic, topics, fetching);
+                continue;
+            }
+            turn.note(Event::RequestReleased { request: ask.request, expired });
             match found.cold.is_empty() {
                 true => released.push((ask, self.reply(turn, topics, fetching, found))),
                 false => _ = self.load(turn, topics, fetching, found),
@@ -257,11 +261,16 @@ impl FetchWaits {
         all.filter(|fetching| matches!(fetching.reader, Reader::Replica { .. })).count()
     }
 
-    fn park(&mut self, topics: &Topics, fetching: Fetching) {
+    fn park(&mut self, now: Instant, topics: &Topics, fetching: Fetching) {
         let keys: SortedSet<TopicPartition> =
             fetching.partitions.iter().filter_map(|(key, _)| topics.located(key).ok()).collect();
-        let context = fetching.context;
-        let ticket = self.parked.park(fetching.deadline, keys.into_iter().collect(), fetching);
+        let (context, partitions) = (fetching.context, &topics.partitions);
+        // Nothing happens to a partition when its throttle opens.
+        let opens = fetching.replica().and_then(|replica| {
+            keys.iter().find_map(|id| partitions.withheld_until(now, partitions.get(*id)?, replica))
+        });
+        let deadline = opens.map_or(fetching.deadline, |opens| opens.min(fetching.deadline));
+        let ticket = self.parked.park(deadline, keys.into_iter().collect(), fetching);
         if let FetchContext::Incremental { session, .. } = context {
             self.sessions.on_parked(session, ticket);
         }
@@ -290,12 +299,15 @@ impl FetchWaits {
         expired: bool,
     ) -> Released {
         let mut released = Vec::new();
-        for ColdFetch { fetching, found, is_stale, is_unsure, .. } in done {
+        for ColdFetch { mut fetching, found, is_stale, is_unsure, .. } in done {
             let ask = fetching.ask;
             turn.note(Event::RequestReleased { request: ask.request, expired });
             let has_time = turn.now.monotonic < fetching.deadline + OVERTIME_MAX;
             let handled = match expired {
-                false if is_stale || (is_unsure && has_time) => self.look(turn, topics, fetching),
+                false if is_stale || (is_unsure && has_time) => {
+                    fetching.look_again(&self.sessions);
+                    self.look(turn, topics, fetching)
+                }
                 false if !found.cold.is_empty() && has_time => self.load(turn, topics, fetching, found),
                 _ => self.reply(turn, topics, fetching, found),
             };

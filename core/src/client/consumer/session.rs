@@ -30,8 +30,8 @@ pub(super) struct Session {
     epoch: i32,
     /// What the broker knows of, as it was asked for last.
     asked: SortedMap<NamedPartition, Asked>,
-    /// Without a session: the first that had records. Those behind it are asked for first, or it could fill every answer. In a
-    /// session the broker sees to that.
+    /// The first that had records for a request that said all. Those behind it are asked for first, or it could fill every answer.
+    /// While a session lasts the broker sees to that.
     served: Option<NamedPartition>,
 }
 
@@ -86,7 +86,7 @@ impl Session {
 
     pub fn on_answer(&mut self, fetched: &SessionFetched) {
         self.id = fetched.session;
-        let served = fetched.partitions.iter().find(|told| self.id == 0 && !told.records.is_empty());
+        let served = fetched.partitions.iter().find(|told| self.epoch == 0 && !told.records.is_empty());
         self.served = served.and_then(|told| self.find(told)).map(|(of, _)| of.clone());
         // A broker that remembers nothing is told all each time.
         self.epoch = if self.id == 0 { 0 } else { self.epoch.checked_add(1).unwrap_or(1) };

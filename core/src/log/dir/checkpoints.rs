@@ -95,7 +95,8 @@ impl LogDir {
         self.queue_noted();
         self.enqueue([WriteOp::Put { file: layout::RECOVERY_POINTS.into(), bytes }], None, true);
         self.barrier();
-        let bytes = checkpoint::write_clean_shutdown(self.broker_epoch);
+        // R1: a run that never registered has lost nothing of the one before, and stays eligible.
+        let bytes = checkpoint::write_clean_shutdown(self.broker_epoch.max(self.previous_broker_epoch));
         let marker = WriteOp::Put { file: layout::CLEAN_SHUTDOWN.into(), bytes };
         self.enqueue([marker], Some(Mark::CleanShutdown), true);
         self.is_closing = true;
@@ -160,6 +161,18 @@ mod tests {
             _ => None,
         });
         (done, issued)
+    }
+
+    #[test]
+    fn a_clean_stop_hands_on_what_the_one_before_has_left_until_something_else_is_known() {
+        for (registered, left) in [(None, 7), (Some(9), 9), (Some(-1), -1)] {
+            let mut dir = LogDir::new(DirOptions::default(), 0);
+            dir.set_previous_broker_epoch(7);
+            registered.into_iter().for_each(|epoch| dir.set_broker_epoch(epoch));
+            dir.enqueue_clean_shutdown(&SortedMap::new(), &SortedMap::new());
+            let bytes = checkpoint::write_clean_shutdown(left);
+            assert_eq!(dir.back().ops, [WriteOp::Put { file: layout::CLEAN_SHUTDOWN.into(), bytes }]);
+        }
     }
 
     #[test]

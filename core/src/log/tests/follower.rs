@@ -10,9 +10,7 @@ use crate::{
     effect::WriteOp,
     error::ErrorCode,
     ids::*,
-    log::{
-        FollowerBatches, Log, LogDir, OpenLog, Truncation, TruncationNeeds, checkpoint, layout,
-    },
+    log::{FollowerBatches, Log, LogDir, OpenLog, Truncation, TruncationNeeds, checkpoint, layout},
     record::{Batch, internal::TransactionMarker},
     rng::Rng,
 };

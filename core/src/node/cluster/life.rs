@@ -118,7 +118,7 @@ impl Cluster {
         }
     }
 
-    /// A broker that gives out the last id it has asks for more.
+    /// A broker that was asked for an id and had none asks for more.
     fn ask_for_producer_ids(&mut self, turn: &mut Turn<'_>, broker: &mut Broker) -> bool {
         let is_registered = self.registration.as_ref().filter(|registration| registration.broker_epoch() >= 0);
         let Some(broker_epoch) = is_registered.map(Registration::broker_epoch) else { return false };

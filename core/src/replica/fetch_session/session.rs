@@ -97,7 +97,7 @@ impl Session {
         // What was told with an error is told again in full once the error is gone.
         cached.high_watermark = if told.is_urgent { -1 } else { told.high_watermark };
         cached.log_start = told.log_start;
-        if told.has_records {
+        if told.has_had_turn {
             self.due.remove(&(cached.turn, key.clone()));
             cached.turn = self.next_turn;
             self.next_turn += 1;
@@ -108,7 +108,7 @@ impl Session {
             cached.quiet = Some(id);
             quiet.insert((id, self.id), key.clone());
         }
-        has_changed || told.has_records || told.is_urgent
+        has_changed || told.has_had_turn || told.is_urgent
     }
 
     pub fn known(&self, key: &FetchKey) -> Option<Known> {

@@ -8,7 +8,7 @@ const POSITION: FetchPosition = FetchPosition {
     last_fetched_epoch: -1,
     high_watermark: NO_WATERMARK,
 };
-const QUIET: Told = Told { high_watermark: 5, log_start: 0, has_records: false, is_urgent: false, quiet: None };
+const QUIET: Told = Told { high_watermark: 5, log_start: 0, has_had_turn: false, is_urgent: false, quiet: None };
 
 fn key(partition: PartitionIndex) -> FetchKey {
     FetchKey { topic: TopicKey::Name("t".into()), partition }
@@ -47,7 +47,7 @@ fn a_session_goes_on_with_what_changed() {
     assert_eq!(order(partitions), [1, 2, 3]);
     assert!(!sessions.is_worth_telling(id, &key(1), QUIET));
     assert!(sessions.is_worth_telling(id, &key(1), Told { high_watermark: 6, ..QUIET }));
-    assert!(sessions.is_worth_telling(id, &key(2), Told { has_records: true, ..QUIET }));
+    assert!(sessions.is_worth_telling(id, &key(2), Told { has_had_turn: true, ..QUIET }));
     assert!(sessions.is_worth_telling(id, &key(3), Told { is_urgent: true, ..QUIET }));
     assert!(sessions.is_worth_telling(id, &key(3), QUIET), "the error is over");
     let (_, partitions) = sessions.begin(Instant(2), ask(id, 2, &[], &[])).unwrap();

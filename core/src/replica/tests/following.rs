@@ -14,11 +14,11 @@ use crate::{
     time::{Instant, Timestamp},
 };
 
-const LEADER: BrokerId = BrokerId(2);
+pub(super) const LEADER: BrokerId = BrokerId(2);
 const NOW: Instant = Instant(0);
 
 /// Broker 1, which follows both partitions of a topic that counts what is durable.
-fn follower() -> (Broker, [TopicPartition; 2]) {
+pub(super) fn follower() -> (Broker, [TopicPartition; 2]) {
     let mut broker = Broker::new(1);
     broker.create("t", 2, true, 1_000_000);
     assert!(broker.settle());
@@ -56,7 +56,7 @@ fn register(broker: &mut Broker, ids: [TopicPartition; 2]) {
     });
 }
 
-fn fetch(broker: &mut Broker) -> Option<ReplicaFetch> {
+pub(super) fn fetch(broker: &mut Broker) -> Option<ReplicaFetch> {
     let fetches = broker.partitions.take_fetches(NOW);
     assert!(fetches.iter().all(|(leader, _)| *leader == LEADER));
     fetches.into_iter().next().map(|(_, fetch)| fetch)
@@ -94,7 +94,7 @@ fn a_fetch_without_what_is_throttled_waits_only_until_that_is_paid_off() {
         partitions.set_peers(turn, peers(rates));
         partitions.get_mut(first).unwrap().reconfigure(turn, dir, Arc::new(config));
     });
-    assert_eq!(fetch(&mut broker).expect("a first Fetch").throttled_for, None);
+    assert_eq!(fetch(&mut broker).expect("a first Fetch").wait_max, None);
     let answer = ReplicaFetched { session: 7, partitions: vec![(first, told(&[records], 50, None))] };
     let now = broker.turn(|turn, partitions, dir| {
         partitions.on_replicated(turn, dir, LEADER, answer);
@@ -102,7 +102,7 @@ fn a_fetch_without_what_is_throttled_waits_only_until_that_is_paid_off() {
     });
     assert!(broker.settle());
     let (_, asked) = broker.partitions.take_fetches(now).remove(0);
-    assert_eq!((asked.forgotten, asked.throttled_for), (vec![first], Some(Duration::from_millis(100))));
+    assert_eq!((asked.forgotten, asked.wait_max), (vec![first], Some(Duration::from_millis(100))));
 }
 
 /// An answer that is taken for another position's may say that the logs part where they do not.
@@ -166,7 +166,7 @@ fn who_is_refused_asks_again_soon_and_then_less_and_less() {
     assert_eq!(rests, [25, 50, 100, 200, 400, 800, 1_000, 1_000]);
 }
 
-fn told(records: &[Batch], high_watermark: Offset, diverging: Option<(LeaderEpoch, Offset)>) -> Fetched {
+pub(super) fn told(records: &[Batch], high_watermark: Offset, diverging: Option<(LeaderEpoch, Offset)>) -> Fetched {
     let records: Vec<u8> = records.iter().flat_map(|batch| batch.to_bytes().to_vec()).collect();
     Fetched { error: None, high_watermark, log_start: 0, diverging, records: records.into() }
 }

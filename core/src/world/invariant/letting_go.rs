@@ -24,6 +24,8 @@ pub(super) struct LettingGo {
     asked: Vec<Asked>,
     /// The furthest that any replica's start was.
     starts: SortedMap<TopicPartition, Offset>,
+    /// By server: the furthest that it had read the metadata log while the replica was in use.
+    known: SortedMap<(u32, TopicPartition), Offset>,
 }
 
 #[derive(Clone, Debug)]
@@ -92,6 +94,19 @@ impl LettingGo {
     pub fn excuse(&mut self, id: TopicPartition, start: Offset) {
         let furthest = self.starts.entry(id).or_default();
         *furthest = start.max(*furthest);
+    }
+
+    pub fn on_in_use(&mut self, replica: (u32, TopicPartition), image_end: Offset) {
+        let known = self.known.entry(replica).or_default();
+        *known = image_end.max(*known);
+    }
+
+    /// The config that a broker has gives no right while that broker knows less than it did.
+    pub fn check_informed(&self, replica: (u32, TopicPartition), image_end: Offset) -> Checked {
+        match self.known.get(&replica).filter(|known| image_end < **known) {
+            Some(known) => Err(("R12", format!("{:?} lets go by the metadata of {image_end}, not {known}", replica.1))),
+            None => Ok(()),
+        }
     }
 
     /// `batches`: all that the replica had, the last one first.

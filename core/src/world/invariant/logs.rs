@@ -62,6 +62,7 @@ impl Invariants {
                 let result = self.ghost(index, id).on_high_watermark(server, id, from, to);
                 self.expect(now, result);
                 self.replication.touch(index, id);
+                self.letting_go.on_in_use((index, id), image_end(server));
                 if !self.damage.is_in_log(server, id) {
                     let result = self.replication.on_high_watermark(server, id, from, to);
                     self.expect(now, result);
@@ -156,6 +157,9 @@ impl Invariants {
 
     fn check_letting_go(&mut self, now: Instant, server: &Server, id: TopicPartition, to: Offset) -> Checked {
         let topics = server.node.as_ref().and_then(|node| node.topics()).filter(|_| !self.damage.is_in_log(server, id));
+        if topics.is_some() {
+            self.letting_go.check_informed((index_of(server), id), image_end(server))?;
+        }
         let found = topics.and_then(|topics| topics.catalog.topic(id.topic).zip(topics.partitions.get(id)));
         let Some(((topic, partition), ghost)) = found.zip(self.ghosts.get(&(index_of(server), id))) else {
             self.letting_go.excuse(id, to);
@@ -294,4 +298,9 @@ fn is_elected_uncleanly(server: &Server, id: TopicPartition, declared: Option<Br
 /// What the server knows of a partition whose leader was neither in sync nor eligible.
 fn recovering(server: &Server, id: TopicPartition) -> Option<&PartitionRegistration> {
     server.node.as_ref()?.topics()?.catalog.image()?.partition(id).filter(|decided| decided.is_recovering)
+}
+
+/// How far its broker has read the metadata log.
+fn image_end(server: &Server) -> Offset {
+    server.node.as_ref().and_then(|node| node.topics()).map_or(0, |topics| topics.catalog.image_end())
 }

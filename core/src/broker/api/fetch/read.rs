@@ -47,12 +47,13 @@ impl Found {
     /// What was read of the partition at `index`.
     pub fn take(&mut self, index: u32, read: Read) {
         let cold_left = COLD_BYTES_MAX.saturating_sub(self.cold_bytes);
+        let has_room = |range: &ColdRange| range.bytes_max > 0 && range.first.min(range.len) <= cold_left;
         match (read, self.partitions.get_mut(index as usize)) {
             (Read::Hot(records), Some(told)) if !records.is_empty() => {
                 self.bytes += records.len();
                 told.records = records;
             }
-            (Read::Cold(range), _) if range.at_least_one || range.first.min(range.len) <= cold_left => {
+            (Read::Cold(range), _) if range.at_least_one || has_room(&range) => {
                 let range = range.at_most(cold_left);
                 self.cold_bytes += range.len;
                 self.bytes += range.len;
@@ -213,7 +214,7 @@ impl Topics {
         }
         match partition.read(&self.dir, position.offset, (bytes_max, at_least_one), fetching.sight()) {
             // Where the logs part is told all the same.
-            Ok(_) if replica.is_some_and(|replica| self.partitions.is_withheld(now, partition, replica)) => {
+            Ok(_) if replica.and_then(|replica| self.partitions.withheld_until(now, partition, replica)).is_some() => {
                 Ok((told, Read::Hot(Frame::default())))
             }
             Ok(Read::Cold(range)) if fetching.loaded_in_vain.iter().any(|loaded| loaded.is_of_the_same(&range)) => {
@@ -247,11 +248,12 @@ impl Topics {
         found: &FetchedPartition,
     ) -> Told {
         let (high_watermark, log_start) = (found.high_watermark, found.log_start_offset);
-        let (has_records, is_urgent) = (!found.records.is_empty(), is_urgent(position, found));
+        let is_unreadable = matches!(found.error, Some(ErrorCode::KafkaStorageError | ErrorCode::CorruptMessage));
+        let (has_had_turn, is_urgent) = (!found.records.is_empty() || is_unreadable, is_urgent(position, found));
         let known = Known { replica, offset: position.offset, high_watermark, log_start };
-        let id = self.located(key).ok().filter(|_| !has_records && !is_urgent);
+        let id = self.located(key).ok().filter(|_| !has_had_turn && !is_urgent);
         let quiet = id.filter(|id| self.partitions.get(*id).is_some_and(|partition| partition.is_quiet(known)));
-        Told { high_watermark, log_start, has_records, is_urgent, quiet }
+        Told { high_watermark, log_start, has_had_turn, is_urgent, quiet }
     }
 
     /// Whom a consumer is to ask instead, because that broker stands where it does (`RackAwareReplicaSelector`).

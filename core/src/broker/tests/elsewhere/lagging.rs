@@ -2,15 +2,36 @@
 
 use super::*;
 
-#[test]
-fn a_throttled_replica_gets_no_more_than_its_leader_may_send() {
+/// With one batch, whose size is given. Broker 3 is not in sync.
+fn throttled_leader() -> (TestBroker, usize) {
     let configs = [
         set(ResourceKind::Topic, "t", "leader.replication.throttled.replicas", "0:1"),
         set(ResourceKind::Broker, "1", "leader.replication.throttled.rate", "100"),
     ];
     let mut broker = broker(1, &configs);
     broker.append(PARTITION.topic, 0, &[1; 20]);
-    let size = batch(&[1; 20]).size();
+    (broker, batch(&[1; 20]).size())
+}
+
+/// Else it would get one answer each `replica.fetch.wait.max.ms`, whatever the rate.
+#[test]
+fn a_throttled_replica_waits_only_until_its_leader_may_send_again() {
+    let (mut broker, size) = throttled_leader();
+    let asked = [(); 2].map(|()| {
+        fetch(&mut broker, 17, |request, _| {
+            (request.replica_state.replica_id, request.replica_state.replica_epoch) = (3, 3);
+            (request.min_bytes, request.max_wait_ms) = (1, 20_000);
+        })
+    });
+    assert_eq!(asked.map(|asked| asked.is_parked()), [false, true]);
+    broker.now.monotonic = broker.now.monotonic + std::time::Duration::from_millis(10 * size as u64);
+    let answer = broker.turn_with_waits(|topics, waits, turn| waits.fetch.expire(turn, topics).pop());
+    assert_eq!(told(&answer.expect("it is answered").into()).records.unwrap_or_default().len(), size);
+}
+
+#[test]
+fn a_throttled_replica_gets_no_more_than_its_leader_may_send() {
+    let (mut broker, size) = throttled_leader();
     let mut bytes = |replica: i32, at| {
         broker.now.monotonic = Instant::from_millis(at);
         let asked = fetch(&mut broker, 17, |request, _| {

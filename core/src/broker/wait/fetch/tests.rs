@@ -21,6 +21,10 @@ fn fetch(broker: &mut TestBroker, offset: Offset) -> Asked {
 
 /// `partitions`: from where, and at most how many bytes.
 fn wait_for(broker: &mut TestBroker, bytes: i32, partitions: &[(Offset, i32)]) -> Asked {
+    ask(broker, &request(bytes, partitions))
+}
+
+fn request(bytes: i32, partitions: &[(Offset, i32)]) -> FetchRequest {
     let mut request = FetchRequest::default();
     (request.replica_id, request.isolation_level) = (-1, READ_COMMITTED);
     (request.min_bytes, request.max_bytes, request.max_wait_ms) = (bytes, 1 << 20, 500);
@@ -32,7 +36,11 @@ fn wait_for(broker: &mut TestBroker, bytes: i32, partitions: &[(Offset, i32)]) -
         topic.partitions.push(row);
     }
     request.topics.push(topic);
-    broker.ask_with_waits((Api::Fetch, 12), &request, |topics, turn, ask, request, waits| {
+    request
+}
+
+fn ask(broker: &mut TestBroker, request: &FetchRequest) -> Asked {
+    broker.ask_with_waits((Api::Fetch, 12), request, |topics, turn, ask, request, waits| {
         waits.fetch.on_fetch(turn, topics, ask, request)
     })
 }
@@ -232,4 +240,53 @@ fn a_load_that_never_ends_is_an_error_of_its_partition_alone() {
     let late = &answer.answer::<FetchResponse>().responses[0].partitions[1];
     assert_eq!(late.error_code, ErrorCode::KafkaStorageError.code());
     assert!(broker.load().is_empty());
+}
+
+/// Opens a session of two empty partitions, and gives its next request, which names neither.
+fn in_session(broker: &mut TestBroker) -> FetchRequest {
+    look_again(broker);
+    let (mut first, mut next) = (request(0, &[(0, 1 << 10); 2]), request(1, &[]));
+    first.session_epoch = 0;
+    (next.session_id, next.session_epoch) = (ask(broker, &first).answer::<FetchResponse>().session_id, 1);
+    next
+}
+
+/// Loads until there is an answer.
+fn with_records(broker: &mut TestBroker) -> Vec<PartitionIndex> {
+    let asked = std::iter::repeat_with(|| broker.load()).flatten().next().unwrap();
+    let rows = asked.answer::<FetchResponse>().responses.into_iter().flat_map(|topic| topic.partitions);
+    rows.filter(|row| row.records.as_ref().is_some_and(|bytes| !bytes.is_empty()))
+        .map(|row| row.partition_index)
+        .collect()
+}
+
+#[test]
+fn a_partition_that_cannot_be_loaded_does_not_take_the_room_of_every_answer() {
+    let mut broker = TestBroker::cold();
+    let topic = broker.with_topic("one", 2, &[]);
+    let mut next = in_session(&mut broker);
+    (0..2).for_each(|partition| broker.append(topic, partition, &[1]));
+    look_again(&mut broker);
+    next.max_bytes = 1;
+    assert!(ask(&mut broker, &next).is_parked());
+    broker.now.monotonic = broker.now.monotonic + STORAGE_PATIENCE;
+    assert_eq!(broker.turn_with_waits(|topics, waits, turn| waits.fetch.expire(turn, topics).len()), 1);
+    next.session_epoch = 2;
+    assert!(ask(&mut broker, &next).is_parked());
+    assert_eq!(with_records(&mut broker), [1]);
+}
+
+#[test]
+fn who_reads_anew_looks_at_what_has_come_to_the_session_meanwhile() {
+    let mut broker = TestBroker::cold();
+    let topic = broker.with_topic("one", 2, &[]);
+    let next = in_session(&mut broker);
+    broker.append(topic, 0, &[1]);
+    look_again(&mut broker);
+    assert!(ask(&mut broker, &next).is_parked());
+    broker.append(topic, 1, &[2]);
+    broker.append_uncommitted(topic, 0, &[3]);
+    broker.fail_commit(Outcome::Definite);
+    look_again(&mut broker);
+    assert_eq!(with_records(&mut broker), [0, 1]);
 }

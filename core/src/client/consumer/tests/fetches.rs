@@ -50,6 +50,24 @@ fn without_a_session_who_was_served_first_is_asked_for_last() {
     }
 }
 
+/// A partition that is refused has the session begin anew each time, and the broker forgets whose turn it is.
+#[test]
+fn so_it_is_where_the_session_does_not_last() {
+    let mut stage = Stage::new(&[("auto.offset.reset", "earliest")]);
+    stage.errors.insert((1, 0), ErrorCode::KafkaStorageError);
+    stage.append(0, &["a"]);
+    stage.consumer.assign(stage.now.monotonic, vec![of(0), of(1)]);
+    stage.run();
+    stage.wait(10 * REST);
+    assert_eq!(stage.values(), ["a"]);
+    stage.wait(10 * REST);
+    let mut orders = stage.asked.iter().filter_map(|(_, question)| match question {
+        Question::SessionFetch(fetch) => Some(Vec::from_iter(fetch.partitions.iter().map(|asked| asked.partition))),
+        _ => None,
+    });
+    assert_eq!([orders.next(), orders.next()], [Some(vec![0, 1]), Some(vec![1, 0])]);
+}
+
 #[test]
 fn a_damaged_batch_is_told_of_in_its_turn_and_can_be_passed() {
     let mut stage = of_two_brokers();

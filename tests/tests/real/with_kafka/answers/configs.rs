@@ -17,7 +17,7 @@ use ottla_core::{
     wire::Api,
 };
 
-use super::{Both, compare, compare_clusters, groups::find, with};
+use super::{Both, compare, compare_clusters, groups::find, transactions::begin, with};
 
 const TOPIC: i8 = 2;
 const BROKER: i8 = 4;
@@ -153,6 +153,18 @@ fn settle_altered(answer: &mut IncrementalAlterConfigsResponse) {
 
 fn alter(both: &mut Both, version: i16, request: &IncrementalAlterConfigsRequest, what: &str) {
     both.ask_settled(what, version, |_| request.clone(), settle_altered);
+}
+
+#[test]
+fn internal_topics_are_compacted_and_not_compressed_whatever_the_broker_says() {
+    compare(|both| {
+        find(both);
+        begin(both, "described");
+        for topic in ["__consumer_offsets", "__transaction_state"] {
+            let request = describing(TOPIC, topic, Some(&["cleanup.policy", "compression.type"]));
+            both.ask_settled(topic, 4, |_| request.clone(), settle_described);
+        }
+    });
 }
 
 #[test]
