@@ -86,7 +86,7 @@ describe.each(BROWSERS)('in %s', (browserName, startBrowser) => {
       const again = await Cluster.start({ name: 'forbidden' });
       const [{ partitions }] = await again.topics();
       await again.stop();
-      return { isRefused, end: partitions[0].logEnd };`);
+      return { isRefused, end: Number(partitions[0].logEnd) };`);
     expect(found).toEqual({ isRefused: true, end: 3 });
   });
 
