@@ -82,3 +82,13 @@ fn no_snapshot_outlasts_a_marker_behind_it() {
     let written = [Write(2), WriteInTransaction(0), Commit(0), Write(6), Settle, Delete(30)];
     live_often(&[&written, &[Compact, Settle, Write(3), Settle, Compact]]);
 }
+
+/// The check's own: it took the log for what that was before a cut, where another producer's transaction began at the same offset.
+#[test]
+fn an_open_transaction_is_told_from_one_that_was_cut_off() {
+    let cut = [WriteIdempotently, NextEpoch, NextEpoch, NextEpoch, NextEpoch, WriteInTransaction(1), Store(2), Cut(0)];
+    let failed = [FailAfter(0), Store(1), Rest, FailAfter(5), Store(1), Write(1), NextEpoch];
+    let written = [WriteInTransaction(0), Store(3), WriteInTransaction(0), Write(1), Settle, Delete(40)];
+    let ended = [DeleteAll, Store(2), LosePower, Commit(1)];
+    live(&[&cut[..], &failed, &written, &[Write(1); 5], &ended].concat(), 2_225_171_363_908_823_009);
+}

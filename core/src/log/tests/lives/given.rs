@@ -86,6 +86,12 @@ impl Given {
         let open = |header: &BatchHeader| {
             (!header.is_control() && self.fate(header) == Fate::Open).then_some(header.base_offset)
         };
+        for (producer, entry) in log.producers().iter().filter(|(_, entry)| entry.transaction_start.is_some()) {
+            let mut own = self.0.iter().map(Batch::header).filter(|header| header.producer_id == producer);
+            if !own.any(|header| open(header) == entry.transaction_start) {
+                return Err(format!("T2: {producer} has nothing open at {:?}", entry.transaction_start));
+            }
+        }
         let least = self.0.iter().map(Batch::header).find_map(open).unwrap_or(end);
         let most = kept.iter().copied().find_map(open).unwrap_or(end);
         match log.producers().first_unstable(end).unwrap_or(end) {
