@@ -113,11 +113,6 @@ impl<A> Controller<A> {
         self.decider.is_active()
     }
 
-    /// Decisions that wait for their commit.
-    pub fn pending(&self) -> usize {
-        self.decider.pending()
-    }
-
     /// Whether a request may be decided.
     ///
     /// # Errors

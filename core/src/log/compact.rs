@@ -40,7 +40,7 @@ use crate::{
 const STEP_BYTES: u64 = 64 * 1024;
 /// A step ends with the batch by which it has taken this much: 2 kB may hold 64 MiB.
 const STEP_EFFORT: u64 = 4 * 1024 * 1024;
-/// While more waits for storage nothing is read.
+/// While more waits for storage, a step waits for what the last one wrote. L11: not for the rest, which producers may keep up for ever.
 const QUEUED_BYTES_MAX: u64 = 4 * 1024 * 1024;
 
 /// How far it came.
@@ -70,6 +70,8 @@ pub(crate) struct Compaction {
     /// The batch that is read next needs so many bytes.
     batch_bytes: u64,
     load: Option<IoId>,
+    /// The dir's `committed_bytes` by which all that it has written is among them.
+    written_by: u64,
 }
 
 /// A file that takes the place of the first segments.
@@ -132,6 +134,7 @@ impl Compaction {
             at: (first, 0),
             batch_bytes: 0,
             load: None,
+            written_by: 0,
         })
     }
 
@@ -145,7 +148,8 @@ impl Compaction {
 
     /// Goes on unless it waits for storage.
     pub fn go_on(&mut self, turn: &mut Turn<'_>, dir: &mut LogDir, log: &mut Log, config: &TopicConfig) -> Step {
-        if self.load.is_some() || log.is_swapping() || dir.queued_bytes() > QUEUED_BYTES_MAX {
+        let is_ahead = dir.queued_bytes() > QUEUED_BYTES_MAX && dir.committed_bytes() < self.written_by;
+        if self.load.is_some() || log.is_swapping() || is_ahead {
             return Step::Working;
         }
         if self.segments.is_empty() {
@@ -258,7 +262,11 @@ impl Compaction {
                 Err(_) => return false,
             }
         }
+        let has_written = !ops.is_empty();
         dir.enqueue(ops, None, false);
+        if has_written {
+            self.written_by = dir.committed_bytes() + dir.queued_bytes();
+        }
         // The file is shorter than it was, or a damaged batch claims more than there is.
         let is_stuck = self.at == before && self.batch_bytes <= asked;
         if self.segments.get(self.at.0).is_some_and(|segment| self.at.1 >= segment.size()) {

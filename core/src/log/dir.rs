@@ -96,6 +96,8 @@ pub struct LogDir {
     /// Commits to be issued one after the other; the last one is being gathered.
     queue: VecDeque<Gathered>,
     queued_bytes: u64,
+    /// Since it was opened.
+    committed_bytes: u64,
     /// Files to be removed whose removal is not queued.
     garbage: SortedSet<FileName>,
     /// Files of logs that are gone, by their directories, which are not garbage yet.
@@ -149,6 +151,7 @@ impl LogDir {
             in_flight: None,
             queue: VecDeque::new(),
             queued_bytes: 0,
+            committed_bytes: 0,
             garbage: SortedSet::new(),
             removed: SortedMap::new(),
             cuts: SortedMap::new(),
@@ -271,6 +274,11 @@ impl LogDir {
         self.queued_bytes
     }
 
+    /// Only rises. What is queued now is committed once it has risen by `queued_bytes`, unless a commit fails.
+    pub(super) fn committed_bytes(&self) -> u64 {
+        self.committed_bytes
+    }
+
     /// The latest version of the catalog whose commit is queued or in flight.
     pub fn awaited_catalog(&self) -> Option<u64> {
         let in_flight = self.in_flight.iter().map(|in_flight| &in_flight.work);
@@ -282,6 +290,7 @@ impl LogDir {
         let InFlight { mut work, is_probe, .. } = self.in_flight.take_if(|in_flight| in_flight.io == io)?;
         turn.note(Event::CommitDone { io });
         self.queued_bytes -= work.bytes;
+        self.committed_bytes += work.bytes;
         self.bytes_since_checkpoint += work.bytes;
         let marks = work.marks();
         for mark in &marks {

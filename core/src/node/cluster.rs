@@ -124,6 +124,8 @@ pub struct Cluster {
     /// Up to where the broker was told what the controller decided, and by which registration.
     followed: (Offset, Option<BrokerEpoch>),
     isr_changes: IsrChanges,
+    /// Whose last Fetch was not answered in time, and how long the next is waited for.
+    slow_leaders: SortedMap<BrokerId, Duration>,
 }
 
 impl Cluster {
@@ -171,6 +173,7 @@ impl Cluster {
             fatal: None,
             followed: (0, None),
             isr_changes: IsrChanges::default(),
+            slow_leaders: SortedMap::new(),
             options,
         }
     }

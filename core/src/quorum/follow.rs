@@ -13,7 +13,9 @@ impl Quorum {
     pub(super) fn fetch(&mut self, scene: &mut Scene<'_>) {
         let Role::Follower(follower) = &self.role else { return };
         let leader = follower.leader;
-        if follower.fetch_until.is_none() {
+        // A leader that is asked nothing is not silent.
+        let is_storing = follower.snapshot.is_some_and(|fetch| fetch.is_storing);
+        if follower.fetch_until.is_none() && !is_storing {
             return self.look_for_leader(scene);
         }
         if let Some(fetch) = follower.snapshot {

@@ -67,7 +67,10 @@ impl Quorum {
             // Q6: it would stand for less than what was committed here.
             return scene.acts.push(Act::Diverged { committed: self.high_watermark, to: snapshot.offset });
         }
-        if let Role::Follower(follower) = &mut self.role {
+        // An observer that has looked for its leader between two pieces goes on with the next.
+        if !self.is_fetching(snapshot)
+            && let Role::Follower(follower) = &mut self.role
+        {
             follower.snapshot = Some(SnapshotFetch { snapshot, position: 0, is_storing: false });
         }
     }
@@ -144,9 +147,10 @@ impl Quorum {
         self.pursue(scene);
     }
 
-    /// A durable snapshot of its own took the place of what lies before it, which is committed.
+    /// A durable snapshot of its own took the place of what lies before it. That is committed, though a member that has begun
+    /// anew after a failed commit may not have heard so again.
     pub fn on_log_start(&mut self, snapshot: LogPosition) {
-        if snapshot.offset > self.log.start && snapshot.offset <= self.high_watermark {
+        if snapshot.offset > self.log.start && snapshot.offset <= self.log.end {
             self.log.raise_start(snapshot);
         }
     }

@@ -45,6 +45,16 @@ fn three_brokers_find_each_other() {
     assert_eq!(images, [images[0]; 3]);
 }
 
+/// L11: it decides again before the last decision is committed.
+#[test]
+fn a_controller_that_is_never_idle_takes_snapshots() {
+    let mut world = world("idle.interval 50ms\nlatency 60ms..70ms\n");
+    world.run_until(Instant::from_millis(20_000));
+    let members = world.servers().iter().filter_map(|server| server.node.as_ref()?.cluster());
+    let starts: Vec<_> = members.map(|cluster| cluster.log().log().log_start_offset()).collect();
+    assert!(starts.len() == 3 && starts.iter().all(|start| *start > 200), "{starts:?}");
+}
+
 #[test]
 fn what_is_asked_of_any_broker_is_decided_by_the_controller() {
     let mut world = world(

@@ -20,6 +20,7 @@
 //! - Who joins as a static member with an id that it was told as a dynamic one is refused; there Kafka is at a loss.
 //! - A static member that takes the place of the last member of the consumer protocol has all others join again; in Kafka they
 //!   need not.
+//! - A static member stays fenced though its successor could not be written down; Kafka gives it its place back.
 //! - A member names 32 protocols at most; beyond them it is INVALID_REQUEST.
 //! - A member with more than 4 KiB of metadata is GROUP_MAX_SIZE_REACHED where this broker's members would have more than 64 MiB
 //!   together.

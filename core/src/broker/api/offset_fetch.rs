@@ -13,6 +13,7 @@
 //! - 9 members of the consumer protocol · 10 topic ids
 //!
 //! Differs from Kafka
+//! - Who wants stable offsets does not wait for a commit that is not yet answered, and is told the offset before it; Kafka waits.
 //! - A new coordinator is COORDINATOR_LOAD_IN_PROGRESS until all of its log is committed, which with too few in-sync replicas is
 //!   until more are back; Kafka's answers meanwhile, with offsets that may be old.
 //! - Of what a request names again, eight repeats are answered and the others left out; Kafka answers all.

@@ -356,6 +356,20 @@ fn a_cut_within_what_holds_the_place_of_others_goes_by_no_snapshot_from_within_i
     broker.assert_whole();
 }
 
+/// L11.
+#[test]
+fn it_ends_though_others_keep_storage_busy() {
+    let mut broker = written();
+    let known = (0, broker.log.committed_end());
+    let mut running = Compaction::begin(&mut broker.world.turn(), &broker.log, &broker.config, known, 10_000).unwrap();
+    let bytes = Bytes::from(vec![0; QUEUED_BYTES_MAX as usize + 1]);
+    let mut steps = (0..500).map(|_| {
+        broker.dir.enqueue([WriteOp::Put { file: "other".into(), bytes: bytes.clone() }], None, false);
+        broker.step(&mut running).expect("power is there")
+    });
+    assert!(matches!(steps.find(|step| *step != Step::Working), Some(Step::Done(_))));
+}
+
 #[test]
 fn a_log_that_is_cut_off_meanwhile_is_left_alone() {
     let mut broker = written();

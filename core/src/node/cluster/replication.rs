@@ -19,6 +19,8 @@ use crate::{
 
 /// A leader answers within half a second, whether it has something or not. Kafka waits `replica.socket.timeout.ms`, 30 s.
 const FETCH_PATIENCE: Duration = Duration::from_secs(5);
+/// L4: it doubles with each time-out in a row, or a large answer from a slow disk or over a slow link would be too late for ever.
+const FETCH_PATIENCE_MAX: Duration = Duration::from_secs(40);
 /// Before the controller is asked again where it could not be (`AlterPartitionManager`).
 const RETRY: Duration = Duration::from_millis(50);
 
@@ -46,7 +48,7 @@ impl Cluster {
         let mut has_worked = !fetches.is_empty();
         for (leader, fetch) in fetches {
             let errand = Errand::Replicate(Box::new(fetch), FetchingReplica { broker: me, broker_epoch });
-            self.links.ask(turn, leader, errand, FETCH_PATIENCE);
+            self.links.ask(turn, leader, errand, self.slow_leaders.get(&leader).copied().unwrap_or(FETCH_PATIENCE));
         }
         if !self.isr_changes.is_asking && self.isr_changes.rests_until <= now {
             let proposals = broker.take_proposals();
@@ -70,6 +72,10 @@ impl Cluster {
         leader: BrokerId,
         what: Result<Answered, Lost>,
     ) {
+        let patience = self.slow_leaders.remove(&leader).unwrap_or(FETCH_PATIENCE);
+        if matches!(what, Err(Lost::TimedOut)) {
+            self.slow_leaders.insert(leader, FETCH_PATIENCE_MAX.min(2 * patience));
+        }
         let fetched = match what {
             Ok(Answered::Replicated(fetched)) => Ok(fetched),
             Err(Lost::Refused(error)) => Err(Some(error)),

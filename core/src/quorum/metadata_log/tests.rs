@@ -93,6 +93,22 @@ fn catch_up_by_a_snapshot(size: usize) {
     net.expect_converged("after a loss of power behind the snapshot");
 }
 
+/// No leader reminds an observer of itself, so each piece outlasts its fetch time-out.
+#[test]
+fn an_observer_whose_disk_is_slow_gets_past_a_snapshot() {
+    for size in [60_000, 2_500_000] {
+        let (mut net, observer) = (Net::with_observers(3, (3, 1), false, Trouble::default()), 3);
+        net.cut_off(observer);
+        net.run_for(6 * SECOND);
+        assert!(net.take_snapshot_of(net.leader().expect("one leads"), size));
+        net.run_for(SECOND);
+        net.slow_storage(observer, 3 * SECOND);
+        net.heal();
+        net.run_for(60 * SECOND);
+        assert_eq!((net.snapshots_loaded(), net.noted.first()), (1, None), "{size} bytes");
+    }
+}
+
 /// What a leader sends is looked at before it takes the place of a log: of a damaged snapshot nothing is applied, and the next
 /// one is taken.
 #[test]

@@ -43,7 +43,9 @@ impl Classic {
                 out.told.push((before, Told::Synced(Err(ErrorCode::RebalanceInProgress))));
             }
             if self.leader.as_ref() == Some(&syncing.member) {
-                let (generation, assignments) = (self.generation, syncing.assignments);
+                let (generation, mut assignments) = (self.generation, syncing.assignments);
+                // P3: what waits for the record is no more than fits in it.
+                assignments.retain(|member, _| self.members.contains_key(member));
                 out.store(self.record(Some(&assignments)), Stored::Assigned { generation, assignments });
             }
         }

@@ -14,6 +14,8 @@ use crate::{
 
 /// How long a member that has never been answered may wait (`classicGroupNewMemberJoinTimeoutMs`).
 const NEW_MEMBER_TIMEOUT: Duration = Duration::from_secs(300);
+/// P2: members may say that they need no time to join again, and then not do so.
+const GATHERING_MIN: Duration = Duration::from_millis(100);
 
 /// What a JoinGroup says.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -243,7 +245,7 @@ impl Classic {
 
     /// There is nobody to lead a generation: its members are waited for once more.
     pub(super) fn gather_again(&mut self, now: Now) {
-        let until = now.monotonic + self.rebalance_timeout();
+        let until = now.monotonic + self.rebalance_timeout().max(GATHERING_MIN);
         self.phase = Phase::Preparing(Gathering { until, is_first: false, has_newcomer: false, left: Duration::ZERO });
     }
 

@@ -58,6 +58,17 @@ impl Stage {
         stage
     }
 
+    /// Member `a` of instance `i`, stable in generation 1.
+    fn of_static(rebalance_timeout: Duration) -> Self {
+        let mut stage = Self::new();
+        stage.join(0, Joining { instance: Some("i".into()), rebalance_timeout, ..joining(1, None) }, "a");
+        stage.tick(3);
+        stage.sync(2, "a", 1);
+        stage.store(Ok(()));
+        stage.out.told.clear();
+        stage
+    }
+
     fn join(&mut self, seconds: u64, joining: Joining, new_id: &str) {
         self.group.join(at(seconds), &options(), (joining, new_id.into()), &mut self.out);
     }
@@ -220,14 +231,8 @@ fn first_joins_that_are_tried_again_do_not_make_a_group_grow() {
 #[test]
 fn a_static_member_that_is_back_fences_who_it_was() {
     // G6
-    let mut stage = Stage::new();
-    let instance = |request, member| Joining { instance: Some("i".into()), ..joining(request, member) };
-    stage.join(0, instance(1, None), "a");
-    stage.tick(3);
-    stage.sync(2, "a", 1);
-    stage.store(Ok(()));
-    stage.out.told.clear();
-    stage.join(4, instance(3, None), "b");
+    let mut stage = Stage::of_static(Duration::from_secs(60));
+    stage.join(4, Joining { instance: Some("i".into()), ..joining(3, None) }, "b");
     assert!(stage.out.told.is_empty(), "it is told once that is written down");
     stage.store(Ok(()));
     let [(RequestId(3), Told::Joined(joined))] = &stage.out.told[..] else { panic!("{:?}", stage.out.told) };
@@ -235,6 +240,26 @@ fn a_static_member_that_is_back_fences_who_it_was() {
     let fenced = stage.group.check_commit(at(5), "a", Some("i"), 1);
     assert_eq!(fenced, Err(ErrorCode::FencedInstanceId));
     assert_eq!(stage.group.check_commit(at(5), "b", Some("i"), 1), Ok(()));
+}
+
+#[test]
+fn a_static_member_with_no_time_to_join_is_not_waited_for_without_a_pause() {
+    // P2
+    let mut stage = Stage::of_static(Duration::ZERO);
+    stage.group.prepare(at(7), &options(), &mut stage.out);
+    stage.tick(7);
+    assert!(stage.group.next_deadline() > Some(at(7).monotonic));
+}
+
+#[test]
+fn what_is_assigned_to_strangers_is_not_kept() {
+    // P3
+    let mut stage = Stage::new();
+    stage.join(0, joining(1, None), "a");
+    stage.tick(3);
+    stage.sync(2, "a", 1);
+    let assignments = [("a".into(), Bytes::from("of a"))].into_iter().collect();
+    assert_eq!(stage.out.take_stores().remove(0).1, Stored::Assigned { generation: 1, assignments });
 }
 
 #[test]

@@ -50,6 +50,8 @@ struct Member {
     loading: Option<Vec<Bytes>>,
     asked: SortedMap<RequestId, (usize, u32, AskId)>,
     is_storage_due: bool,
+    /// What each call of its storage takes longer than others'.
+    slowness: Duration,
 }
 
 pub struct Net {
@@ -108,6 +110,7 @@ impl Net {
             loading: None,
             asked: SortedMap::new(),
             is_storage_due: false,
+            slowness: Duration::ZERO,
         };
         let mut net = Self {
             voters,
@@ -176,6 +179,10 @@ impl Net {
             self.cuts.insert((other, member), ());
             self.cuts.insert((member, other), ());
         }
+    }
+
+    pub fn slow_storage(&mut self, member: usize, by: Duration) {
+        self.members[member].slowness = by;
     }
 
     pub fn heal(&mut self) {
@@ -287,7 +294,7 @@ impl Net {
         let found = &mut self.members[member];
         if found.world.next_call().is_some() && !std::mem::replace(&mut found.is_storage_due, true) {
             let life = found.life;
-            let takes = 200 + self.rng.below(4_000);
+            let takes = 200 + self.rng.below(4_000) + found.slowness.as_micros() as u64;
             self.after(takes, Happening::Storage { member, life });
         }
     }
