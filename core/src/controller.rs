@@ -104,6 +104,11 @@ impl<A> Controller<A> {
         self.decider.committed().settled()
     }
 
+    /// Whether `image` lacks committed records, of a transaction that is not at its end. Kafka's controller writes those (KIP-868).
+    pub fn is_in_transaction(&self) -> bool {
+        self.decider.committed().is_in_transaction()
+    }
+
     /// Offset after the last record that `image` has.
     pub fn image_end(&self) -> Offset {
         self.decider.committed_end()

@@ -101,13 +101,19 @@ impl Cluster {
     /// One that cannot does not keep the others from it.
     pub async fn start(options: StartOptions, listener: Rc<dyn Listener>) -> Result<Self, Refusal> {
         options.check()?;
+        let copy = door::copy(&options).await?;
         let mut tries = 1;
         loop {
-            match Self::open(options.clone(), Rc::clone(&listener), None).await {
+            match Self::open(options.clone(), Rc::clone(&listener), copy.clone()).await {
                 Err(why) if why.code == "no-room" && options.open == Open::Exclusive && tries < STARTS_MAX => {
                     reserve::give_up_to_start(&options.name, tries > 1).await.map_err(|_| why)?;
                 }
-                Err(why) => return Err(why),
+                Err(why) => {
+                    if let Some(copy) = copy {
+                        door::discard(copy).await;
+                    }
+                    return Err(why);
+                }
                 Ok(cluster) => {
                     cluster.keep_room().await;
                     cluster.dismiss_members().await;

@@ -24,6 +24,8 @@ use crate::{
 const PATIENCE: Duration = Duration::from_secs(1);
 /// Of one cluster.
 const COPIES_MAX: u32 = 100;
+/// Of all brokers together. A module has 4 GiB at most, and ends where it asks for more.
+const SNAPSHOT_BYTES_MAX: u64 = 3 << 30;
 
 /// Storage that is ours.
 #[derive(Debug)]
@@ -35,7 +37,7 @@ pub struct Opened {
     pub lock: Option<Rc<WebLock>>,
 }
 
-/// What an import has written, and the lock under which it did.
+/// What an import or a copy has written, and the lock under which it did.
 #[derive(Clone, Debug)]
 pub struct Staged {
     pub shelf: Shelf,
@@ -63,37 +65,40 @@ pub(super) async fn open(options: &StartOptions, staged: Option<Staged>) -> Resu
             (0..options.brokers.unwrap_or(BROKERS)).map(|_| Ok(PageStorage::Memory(MemoryStorage::default())));
         return Ok(Opened { shelf: Shelf::first(name), storages: storages.collect(), lock: None });
     }
-    let (shelf, brokers, lock) = match options.open {
-        Open::Exclusive => {
-            let (lock, named) = match staged {
-                Some(Staged { shelf, lock }) => (lock, Some(shelf)),
-                None => (Rc::new(lock(name).await?), Shelf::tidy(name).await?),
-            };
-            let (shelf, size) = Shelf::find(name, named).await?;
-            (shelf, options.check_size(size.or(options.brokers).unwrap_or(BROKERS))?, lock)
-        }
-        Open::ReadOnly => {
-            let storages = snapshot(options).await?.into_iter().map(|memory| Ok(PageStorage::Memory(memory))).collect();
-            return Ok(Opened { shelf: Shelf::first(name), storages, lock: None });
-        }
-        Open::Copy => {
-            let sources = snapshot(options).await?;
-            let (name, lock) = free_copy(name).await?;
-            let (shelf, brokers) = (Shelf::first(&name), sources.len() as u16);
-            let databases = shelf.databases(brokers);
-            if let Err(why) = fill_all(&databases, &sources).await {
-                // What could not be removed is marked, and the next copy takes its place.
-                let _ = delete_all(&databases).await;
-                return Err(Refusal::of_opening(why));
-            }
-            (shelf, brokers, Rc::new(lock))
-        }
+    if options.open == Open::ReadOnly {
+        let storages = snapshot(options).await?.into_iter().map(|memory| Ok(PageStorage::Memory(memory))).collect();
+        return Ok(Opened { shelf: Shelf::first(name), storages, lock: None });
+    }
+    let (lock, named) = match staged {
+        Some(Staged { shelf, lock }) => (lock, Some(shelf)),
+        None => (Rc::new(lock(name).await?), Shelf::tidy(name).await?),
     };
-    let databases = shelf.databases(brokers);
+    let (shelf, size) = Shelf::find(name, named).await?;
+    let databases = shelf.databases(options.check_size(size.or(options.brokers).unwrap_or(BROKERS))?);
     together::try_all(databases.iter().map(|database| let_go(database))).await?;
     let opened = IdbStorage::open_all(&databases, durability(options)).await.map_err(Refusal::of_opening)?;
     let storages = opened.into_iter().map(|opened| opened.map(PageStorage::Idb).map_err(Refusal::of_opening));
     Ok(Opened { shelf, storages: storages.collect(), lock: Some(lock) })
+}
+
+/// Writes a copy, where one is asked for. Whoever cannot start it is to `discard` it.
+pub(super) async fn copy(options: &StartOptions) -> Result<Option<Staged>, Refusal> {
+    if options.open != Open::Copy || options.storage == StorageKind::Memory {
+        return Ok(None);
+    }
+    let sources = snapshot(options).await?;
+    let (name, lock) = free_copy(&options.name).await?;
+    let copy = Staged { shelf: Shelf::first(&name), lock: Rc::new(lock) };
+    if let Err(why) = fill_all(&copy.shelf.databases(sources.len() as u16), &sources).await {
+        discard(copy).await;
+        return Err(Refusal::of_opening(why));
+    }
+    Ok(Some(copy))
+}
+
+/// It takes the original's room. What cannot be removed is listed if it is whole; else the next copy takes its place.
+pub(super) async fn discard(copy: Staged) {
+    let _ = delete_all(&copy.shelf.in_any_size()).await;
 }
 
 pub async fn delete_all(databases: &[String]) -> Result<(), StorageError> {
@@ -122,6 +127,10 @@ async fn snapshot(options: &StartOptions) -> Result<Vec<MemoryStorage>, Refusal>
     let databases = shelf.databases(options.check_size(size.ok_or_else(missing)?)?);
     let sources = databases.iter().map(|name| IdbStorage::open_existing(name, Durability::Relaxed));
     let sources = most_of(together::all(sources).await)?;
+    let bytes = sources.iter().flatten().map(IdbStorage::used).fold(0, u64::saturating_add);
+    if bytes > SNAPSHOT_BYTES_MAX {
+        return Err(Refusal::new("too-large", format!("`{name}` has {} MiB", bytes >> 20)));
+    }
     let read = async |source: Option<IdbStorage>| match source {
         Some(source) => in_memory(&source).await,
         None => Ok(MemoryStorage::default()),

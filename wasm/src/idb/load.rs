@@ -8,6 +8,9 @@ use web_sys::{IdbCursor, IdbCursorDirection, IdbKeyRange, IdbObjectStore};
 
 use super::{CHUNKS, Inner, event, storage_error};
 
+/// Of one load. Documents and indexes are asked for whole, and an imported one is as long as its author liked (P3).
+const BYTES_MAX: u64 = 512 * 1024 * 1024;
+
 impl Inner {
     pub(super) async fn load(&self, name: &str, at: u64, len: u64) -> Result<Bytes, StorageError> {
         self.database().check_open()?;
@@ -19,15 +22,26 @@ impl Inner {
         if at >= end {
             return Ok(Bytes::new());
         }
+        if end - at > BYTES_MAX {
+            let detail = format!("{name}: {} bytes are too many to read at once", end - at);
+            return Err(StorageError { outcome: Outcome::Definite, kind: StorageErrorKind::Broken, detail });
+        }
         let failed = |why: JsValue| storage_error(Outcome::Definite, &why);
         let chunks = self.database().read()?.object_store(CHUNKS).map_err(failed)?;
         let start = chunk_with(&chunks, file.number, at).await?.ok_or_else(|| lost(name, at))?;
         let range = range_of(file.number, start, Some(end)).map_err(failed)?;
+        // Chunks do not say where they lie. Up to a file's end their lengths tell whether one is missing; else only this does.
+        let keys = (end < file.len).then(|| chunks.get_all_keys_with_key(&range)).transpose().map_err(failed)?;
         let request = chunks.get_all_with_key(&range).map_err(failed)?;
         let loaded: Array = event::result(&request).await?.unchecked_into();
+        // Requests are answered in order.
+        let keys = keys.map(|keys| keys.result().map(Array::unchecked_from_js)).transpose().map_err(failed)?;
         let mut bytes = Vec::with_capacity((end - at) as usize);
         let mut place = start;
-        for chunk in loaded.iter() {
+        for (chunk, index) in loaded.iter().zip(0..) {
+            if keys.as_ref().is_some_and(|keys| place_of(&keys.get(index)) != Some(place)) {
+                return Err(lost(name, place));
+            }
             let chunk: Uint8Array = chunk.unchecked_into();
             let next = place + u64::from(chunk.length());
             let (from, to) = (at.max(place) - place, end.min(next).saturating_sub(place));

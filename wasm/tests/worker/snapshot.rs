@@ -74,3 +74,13 @@ async fn a_chunk_that_is_missing_is_noticed() {
         storage.close();
     }
 }
+
+#[wasm_bindgen_test]
+async fn a_longer_chunk_does_not_stand_in_for_one_that_is_missing() {
+    let storage = holding("load-with-a-hole", &vec![("log".to_owned(), noise(40_000).to_vec())]).await;
+    let more = WriteOp::Append { file: "log".into(), at: 40_000, bytes: noise(120_000).into() };
+    storage.commit(vec![more], true).await.unwrap();
+    lose_chunk("load-with-a-hole", 0).await;
+    assert_eq!(storage.load("log".into(), 0, 50_000).await.err().map(|why| why.kind), Some(StorageErrorKind::Broken));
+    storage.close();
+}

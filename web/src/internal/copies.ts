@@ -21,8 +21,8 @@ export class Copies extends Changing {
     const { name: original = 'default', storage } = this.original;
     // What is stored under its name is another cluster's.
     if (storage === 'memory') return;
-    // Where nothing can be stored there are none.
-    const all = await this.door.list().catch(() => []);
+    // Where storage does not answer, none has come or gone.
+    const all = await this.door.list().catch(() => this.names);
     const names = all.filter(name => name.startsWith(original) && /^(-copy-\d+)+$/.test(name.slice(original.length)));
     if (names.join() === this.names.join()) return;
     this.names = names;

@@ -31,7 +31,7 @@ export type Life =
 
 /** Something that takes a while and moves whole files. */
 export interface Job {
-  kind: 'export' | 'import';
+  kind: 'export' | 'import' | 'open' | 'delete';
   done: number;
   total: number;
   /** Missing where it has to be seen through. */
@@ -108,10 +108,20 @@ export class Session extends Changing {
   }
 
   async start(open: ClusterOptions['open'] = 'exclusive'): Promise<void> {
+    const isBeside = open !== 'exclusive' && this.life.at === 'in-use';
+    const signal = this.#newSignal();
+    await this.#begin(onRecovery => this.door.start({ ...this.#options, open, onRecovery, signal }));
+    if (!isBeside || this.life.at !== 'failed') return;
+    // The way out of a start that has failed is to delete the cluster, which would be the other tab's.
+    this.notices.failed(this.life.failure);
+    this.#enter({ at: 'in-use' });
+  }
+
+  /** For a start, which `letGo` may call off. */
+  #newSignal(): AbortSignal {
     this.#starting = new AbortController();
     const [own, given] = [this.#starting.signal, this.options.signal];
-    const signal = given ? AbortSignal.any([own, given]) : own;
-    await this.#begin(onRecovery => this.door.start({ ...this.#options, open, onRecovery, signal }));
+    return given ? AbortSignal.any([own, given]) : own;
   }
 
   /** For who gets no storage, and at their wish only. It stays so until the page is loaded again. */
@@ -135,9 +145,34 @@ export class Session extends Changing {
 
   /** One of `copies`. */
   async startCopy(name: string): Promise<void> {
+    // Another tab may have deleted it, and a start makes what is missing.
+    await this.copies.look();
+    if (!this.copies.names.includes(name)) return this.notices.say('notice.copy-deleted', { name });
+    if (this.cluster) return this.#changeTo(name);
+    if (this.life.at !== 'in-use') return;
     this.#options = { ...this.options, name };
     await this.start();
     if (this.life.at === 'in-use') this.#options = this.options;
+  }
+
+  /** What runs ends only once the other runs. */
+  async #changeTo(name: string): Promise<void> {
+    if (this.job) return;
+    const before = this.cluster;
+    this.#work({ kind: 'open', done: 0, total: 0 });
+    try {
+      const next = await this.door.start({ ...this.options, name, signal: this.#newSignal() });
+      if (this.cluster !== before) return await next.stop();
+      await this.#end().catch(() => before?.kill());
+      this.#options = { ...this.options, name };
+      await this.#begin(async () => next);
+      if (this.cluster) this.notices.say('notice.copy-opened', { name });
+    } catch (error) {
+      const failure = failureOf(error);
+      this.notices.failed(failure.code === 'in-use' ? { code: 'copy-in-use' } : failure);
+    } finally {
+      this.#work(undefined);
+    }
   }
 
   select(topic: string | undefined, record?: RecordPlace): void {
@@ -190,6 +225,7 @@ export class Session extends Changing {
   }
 
   async #remove(): Promise<void> {
+    this.#work({ kind: 'delete', done: 0, total: 0 });
     try {
       await this.#end();
       // What is stored under its name is another cluster's.
@@ -200,6 +236,7 @@ export class Session extends Changing {
     } catch (error) {
       this.#enter({ at: 'failed', failure: failureOf(error) });
     }
+    this.#work(undefined);
   }
 
   /** The cluster as one file. */
@@ -227,6 +264,7 @@ export class Session extends Changing {
       await this.#replaceBy(file);
       if (this.life.at === 'running') return this.notices.say('notice.imported');
       this.#work({ kind: 'import', done: 0, total: 0 });
+      if (this.life.at === 'in-use') this.notices.failed({ code: 'in-use' });
       if (this.life.at === 'failed') {
         const { failure } = this.life;
         this.notices.failed(failure.code === 'no-room' ? { code: 'no-room-for-both' } : failure);

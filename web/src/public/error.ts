@@ -2,8 +2,8 @@
  * What every promise of the package is rejected with.
  *
  * `code` is one of 'in-use', 'no-engine', 'no-storage', 'no-room', 'read-only', 'cannot-open', 'aborted', 'closed', 'gone', 'exists',
- * 'bad-file', 'full', 'bad-scenario', 'no-memory', 'no-offset', 'truncated', 'not-assigned', 'out-of-range', or Kafka's name of
- * its error, in which case `kafkaCode` is its number.
+ * 'too-large', 'bad-file', 'full', 'bad-scenario', 'no-memory', 'no-offset', 'truncated', 'not-assigned', 'out-of-range', or
+ * Kafka's name of its error, in which case `kafkaCode` is its number.
  */
 export class OttlaError extends Error {
   override readonly name = 'OttlaError';

@@ -11,7 +11,8 @@ export interface ClusterOptions {
   durability?: 'relaxed' | 'strict';
   /**
    * 'exclusive' (default) rejects with 'in-use' while another tab has the cluster; 'copy' opens a consistent copy
-   * named `<name>-copy-N`; 'read-only' a consistent snapshot in memory that never writes to the database.
+   * named `<name>-copy-N`; 'read-only' a consistent snapshot in memory that never writes to the database. Both reject
+   * with 'too-large' where the brokers hold more than 3 GiB together.
    */
   open?: 'exclusive' | 'copy' | 'read-only';
   /**

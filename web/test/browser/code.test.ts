@@ -121,6 +121,14 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
     expect(await tab.look('return root.activeElement.matches(".code .primary")')).toBe(true);
   });
 
+  test('the keyboard stays near Stop when a program ends by itself', async () => {
+    await run('await new Promise(done => setTimeout(done, 5_000));');
+    await tab.driver.press('Escape');
+    await tab.tabTo('.code .buttons button:not(.primary)');
+    await note('Finished');
+    expect(await tab.look('return root.activeElement?.id')).toBe('code-keys');
+  });
+
   test.each(['with', 'without'])(
     'code has neither the page, its storage nor the network, %s headers',
     async headers => {

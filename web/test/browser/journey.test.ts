@@ -92,6 +92,9 @@ async function produceByKeyboard(tab: Tab, words: { stored: string; following: s
   await tab.has('.record-table td', '{"price":12.5}');
   await tab.has('.record-table td', 'trace=a1b2');
   await tab.has('.records .quiet-words', words.following);
+  await tab.tabTo('.headers button + button');
+  await tab.driver.press('Enter');
+  await tab.until('the focus to stay near', `return root.activeElement?.matches('.headers button:only-child')`);
 }
 
 async function inspectByKeyboard(tab: Tab): Promise<void> {

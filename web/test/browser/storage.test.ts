@@ -135,6 +135,28 @@ describe.each(BROWSERS)('in %s', (browserName, start) => {
     expect(second.errors).toEqual([]);
   });
 
+  test.each([
+    ['zh-Hans', 360],
+    ['en', 1280],
+  ])('a copy is gone on with where no other tab is open, in %s at %i px', async (language, width) => {
+    const before = await tab.look<string[]>(ALL_BYTES, 'shared');
+    await tab.driver.resize(width, 800);
+    await tab.choose('#language', language);
+    await tab.show('storage');
+    await tab.has('#copies .copy', 'default-copy-1');
+    expect(await violations(tab)).toEqual([]);
+    await tab.tabTo('#copies .copy');
+    await tab.driver.press('Enter');
+    await tab.until('the copy', `return ottla.cluster?.name === 'default-copy-1'`);
+    expect(await tab.look(ALL_BYTES, 'shared')).toHaveLength(before.length + 1);
+    await tab.has('.notice', 'default-copy-1');
+    await tab.until('the title to have the focus', `return root.activeElement?.id === 'screen-title'`);
+    await tab.has('.storage');
+    await tab.driver.reload();
+    await tab.has('#copies');
+    expect(await tab.look(ALL_BYTES, 'shared')).toEqual(before);
+  });
+
   test('a copy that a closed tab has left is shown, and deleted', async () => {
     await tab.show('storage');
     await tab.has('#copies');

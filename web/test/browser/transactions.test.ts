@@ -72,6 +72,7 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
       await press('A', 'commit');
       await tab.has('[data-producer=A] .failure', 'ProducerFencedException');
       await tab.has('[data-producer=A]', words.fenced);
+      expect(await tab.look(`return root.activeElement?.matches('[data-producer=A] h4')`)).toBe(true);
       await isSeen('A2', 'read_committed', false);
       await press('B', 'begin');
       await isAt('B', words.open);

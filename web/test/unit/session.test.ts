@@ -48,11 +48,38 @@ describe('a second tab', () => {
 
   test('deletes an earlier copy that does not open, and not the original', async () => {
     const door = new FakeDoor();
+    await door.start({ open: 'copy' });
     door.refusals.push(new FakeError('in-use'), new FakeError('cannot-open'));
     const { session } = await started(door);
     await session.startCopy('default-copy-1');
     await session.delete();
     expect(door.deleted).toEqual(['default-copy-1']);
+  });
+
+  test.each(['copy', 'read-only'] as const)('is not offered to delete the original where %s fails', async open => {
+    const door = new FakeDoor();
+    door.refusals.push(new FakeError('in-use'), new FakeError('no-room'));
+    const { session } = await started(door);
+    await session.start(open);
+    expect(session.life.at).toBe('in-use');
+    expect(session.notices.shown).toMatchObject([{ kind: 'failed', failure: { code: 'no-room' } }]);
+  });
+
+  test('keeps the copy that it has open from the first, whose cluster runs on', async () => {
+    const { session, door } = await started();
+    await door.start({ open: 'copy' });
+    door.refusals.push(new FakeError('in-use'));
+    await session.startCopy('default-copy-1');
+    expect(session.cluster).toBe(door.started[0]!.cluster);
+    expect(session.notices.shown).toMatchObject([{ kind: 'failed', failure: { code: 'copy-in-use' } }]);
+  });
+
+  test('does not make anew a copy that was deleted meanwhile', async () => {
+    const door = new FakeDoor();
+    door.refusals.push(new FakeError('in-use'));
+    const { session } = await started(door);
+    await session.startCopy('default-copy-1');
+    expect([session.life.at, door.started]).toEqual(['in-use', []]);
   });
 
   test('or look without writing', async () => {
@@ -156,6 +183,13 @@ test('a file that has no room beside the cluster is told of as that, and nothing
   await session.import(new Blob(['too large']));
   expect([session.life.at, door.deleted]).toEqual(['running', []]);
   expect(session.notices.shown).toMatchObject([{ kind: 'failed', failure: { code: 'no-room-for-both' } }]);
+});
+
+test('an import that another tab is in the way of is told of', async () => {
+  const { session, door } = await started();
+  door.refusals.push(new FakeError('in-use'));
+  await session.import(new Blob(['x']));
+  expect(session.notices.shown).toMatchObject([{ kind: 'failed', failure: { code: 'in-use' } }]);
 });
 
 test('the cluster is started again when an import that never ends is given up', async () => {

@@ -39,3 +39,18 @@ test.each([
     expect(writer.stage).toBe(stage);
   }
 });
+
+test('a record that waits its turn is sent though the screen is left', async () => {
+  const cluster = new FakeCluster();
+  await cluster.createTopic({ name: 't' });
+  const transacting = new Transacting(cluster);
+  await transacting.start();
+  await transacting.follow((await cluster.topics())[0]);
+  const writer = transacting.writers[0]!;
+  writer.stage = 'open';
+  const send = (writer.producer.send = vi.fn());
+  const sent = transacting.act(writer, 'send');
+  transacting.rest();
+  await sent;
+  expect(send.mock.calls).toMatchObject([[{ topic: 't' }]]);
+});

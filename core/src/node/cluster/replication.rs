@@ -17,10 +17,11 @@ use crate::{
     turn::Turn,
 };
 
-/// A leader answers within half a second, whether it has something or not. Kafka waits `replica.socket.timeout.ms`, 30 s.
+/// A leader answers within half a second, whether it has something or not.
 const FETCH_PATIENCE: Duration = Duration::from_secs(5);
-/// L4: it doubles with each time-out in a row, or a large answer from a slow disk or over a slow link would be too late for ever.
-const FETCH_PATIENCE_MAX: Duration = Duration::from_secs(40);
+/// `replica.socket.timeout.ms`, which Kafka waits every time. L4: patience doubles up to it with each time-out in a row, or a large
+/// answer from a slow disk or over a slow link would be too late for ever.
+const FETCH_PATIENCE_MAX: Duration = Duration::from_secs(30);
 /// Before the controller is asked again where it could not be (`AlterPartitionManager`).
 const RETRY: Duration = Duration::from_millis(50);
 

@@ -48,7 +48,7 @@ impl Cluster {
         // Q9: a controller that decides has its records before they are read back, which may take a load.
         let is_whole = self.incoming.is_none() && self.log.told_end() == end && self.controller.image_end() <= end;
         let is_due = self.progress.bytes >= self.options.snapshot_bytes;
-        if is_due && is_whole && !self.controller.image().is_in_transaction() {
+        if is_due && is_whole && !self.controller.is_in_transaction() {
             // Where it cannot be now it can later: the log has everything.
             self.progress.bytes = 0;
             _ = self.write_snapshot(turn, broker);

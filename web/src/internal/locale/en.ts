@@ -126,6 +126,7 @@ export const en = {
   'notice.configured': 'Settings of {topic} saved.',
   'notice.produced': 'Record stored in {topic}, partition {partition}.',
   'notice.exported': 'Cluster exported: {size}.',
+  'notice.copy-opened': 'This tab now runs {name}. A reload leads back to the original.',
   'notice.copy-deleted': 'Copy {name} deleted.',
   'notice.imported': 'Cluster imported.',
   'notice.replaced': 'A broker had lost its log dir. It has a new one, and copies what the others have.',
@@ -301,6 +302,7 @@ export const en = {
   'error.other': 'That did not work.',
   'error.unknown': 'Something unexpected went wrong.',
   'error.in-use': 'Another tab has this cluster open.',
+  'error.copy-in-use': 'Another tab has that copy open.',
   'error.no-storage':
     'This browser gives the page no storage. Blocked site data, an address without HTTPS and some private windows do that.',
   'error.no-engine':
@@ -310,6 +312,7 @@ export const en = {
   'error.no-room-for-both':
     'The browser has no room for the file beside this cluster, which is unchanged. To make room, export the cluster and reset it, then import again.',
   'error.cannot-open': 'What is stored could not be opened.',
+  'error.too-large': 'A copy or a read-only view passes through memory, which holds 3 GiB at most.',
   'error.aborted': 'It was called off.',
   'error.closed': 'The cluster is closed.',
   'error.bad-file': 'This file is no cluster that was exported here, or it is damaged.',

@@ -115,6 +115,7 @@ export const zhHans: Catalogue = {
   'notice.configured': '已保存 {topic} 的设置。',
   'notice.produced': '消息已存入 {topic} 的分区 {partition}。',
   'notice.exported': '集群已导出：{size}。',
+  'notice.copy-opened': '本标签页现在运行 {name}。刷新页面会回到原集群。',
   'notice.copy-deleted': '已删除副本 {name}。',
   'notice.imported': '集群已导入。',
   'notice.replaced': '一个 Broker 丢失了日志目录。它已有了新的目录，正在复制其他 Broker 上的数据。',
@@ -289,6 +290,7 @@ export const zhHans: Catalogue = {
   'error.other': '操作没有成功。',
   'error.unknown': '发生了意外的错误。',
   'error.in-use': '另一个标签页已打开这个集群。',
+  'error.copy-in-use': '另一个标签页已打开那个副本。',
   'error.no-storage': '浏览器没有给本页提供存储。阻止网站数据、网址未使用 HTTPS 或某些隐私窗口会造成这种情况。',
   'error.no-engine':
     '无法加载引擎：文件未能下载，或这个浏览器不能运行它的 WebAssembly。请重新加载网页：网站的文件可能已经更新。',
@@ -297,6 +299,7 @@ export const zhHans: Catalogue = {
   'error.no-room-for-both':
     '浏览器的空间不足以同时容纳该文件和现有集群，现有集群未作改动。可以先导出并重置集群以腾出空间，然后重新导入。',
   'error.cannot-open': '无法打开已存储的内容。',
+  'error.too-large': '打开副本或只读查看要先把集群读入内存，最多只能读入 3 GiB。',
   'error.aborted': '操作已取消。',
   'error.closed': '集群已关闭。',
   'error.bad-file': '这个文件不是从这里导出的集群，或者已损坏。',

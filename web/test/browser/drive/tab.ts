@@ -137,7 +137,7 @@ export class Tab {
       const { x, y } = await this.until<{ x: number; y: number }>(
         what,
         `const e = [...root.querySelectorAll(of.selector)].find(e => of.words === undefined || e.textContent.includes(of.words));
-         if (!e || e.disabled) return undefined;
+         if (!e || e.disabled || e.ariaDisabled === 'true') return undefined;
          e.scrollIntoView({ block: 'center', inline: 'center' });
          const box = e.getBoundingClientRect();
          if (box.width === 0) return undefined;

@@ -19,6 +19,8 @@ export const storageEn = {
   'storage.import': 'Import …',
   'storage.job.export': 'Exporting',
   'storage.job.import': 'Importing',
+  'storage.job.open': 'Opening',
+  'storage.job.delete': 'Deleting',
   'storage.import.title': 'Replace this cluster?',
   'storage.import.words': 'The file’s topics and records take the place of all that is here now.',
   'storage.import.yes': 'Replace',

@@ -21,6 +21,8 @@ export const storageZhHans: Record<keyof typeof storageEn, Message> = {
   'storage.import': '导入……',
   'storage.job.export': '正在导出',
   'storage.job.import': '正在导入',
+  'storage.job.open': '正在打开',
+  'storage.job.delete': '正在删除',
   'storage.import.title': '替换这个集群？',
   'storage.import.words': '文件中的主题和消息将取代这里现有的全部内容。',
   'storage.import.yes': '替换',

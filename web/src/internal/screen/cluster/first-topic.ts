@@ -20,7 +20,7 @@ export class FirstTopic extends Screen {
       <p class="buttons">
         ${
           canWrite
-            ? html`<button class="primary" id="first-topic" ?disabled=${this.#isBusy} @click=${this.#make}>${text('first.make', { topic: FIRST.name })}</button>`
+            ? html`<button class="primary" id="first-topic" aria-disabled=${this.#isBusy} @click=${this.#make}>${text('first.make', { topic: FIRST.name })}</button>`
             : nothing
         }
         ${firstLesson ? html`<a href=${firstLesson}>${text('first.lesson')}</a>` : nothing}

@@ -16,6 +16,12 @@ const EARLIER_KEY = 'ottla.code.earlier';
 export class CodeEditor extends Part {
   static override properties = { program: { attribute: false } };
   declare program: Program;
+  /** Stop goes when a program ends by itself. On Run, a late Enter would start it again. */
+  protected override readonly refuge = {
+    near: () => this.querySelector<HTMLElement>('#code-keys'),
+    otherwise: '#screen-title',
+    preventScroll: true,
+  };
   /** Only then the Tab key indents: nobody who passes by is held up, and Escape ends it. */
   #isWriting = false;
 

@@ -17,6 +17,10 @@ import { HEADERS_MAX } from './headers.js';
 const ACKS = [-1, 1, 0] as const;
 
 export class ProduceForm extends Screen {
+  protected override readonly refuge = {
+    near: (control: Element) => control.closest('.headers')?.querySelector('button'),
+    otherwise: '#screen-title',
+  };
   #headers = 0;
   #isKeyNull = true;
   #isValueNull = false;
@@ -26,6 +30,7 @@ export class ProduceForm extends Screen {
   #sentTo: string | undefined;
   /** The name of the one that the form was for when it was drawn last. */
   #drawnFor: string | undefined;
+  /** Its buttons only say so: one that is disabled loses the focus. */
   #isBusy = false;
   readonly #unanswered = new Unanswered(
     () => this.session,
@@ -56,7 +61,7 @@ export class ProduceForm extends Screen {
         <form @submit=${this.#onSubmit} @keydown=${this.#onKey}>
           ${this.#routing(topic)} ${this.#content()} ${this.#headerRows()}
           <p class="buttons">
-            <button class="primary" ?disabled=${this.#isBusy}>${text('produce.button')}</button>
+            <button class="primary" aria-disabled=${this.#isBusy}>${text('produce.button')}</button>
             <span class="hint keys"><kbd>Ctrl</kbd> + <kbd>Enter</kbd></span>
           </p>
         </form>
@@ -78,7 +83,7 @@ export class ProduceForm extends Screen {
     return html`<div class="again" role="group" aria-labelledby="again-title">
       <p class="quiet-words" id="again-title">${text('produce.again.title', of)}</p>
       <p class="buttons">
-        <button class="small" ?disabled=${this.#isBusy} @click=${() => this.#repeat(inspected)}>
+        <button class="small" aria-disabled=${this.#isBusy} @click=${() => this.#repeat(inspected)}>
           ${text('produce.again')}
         </button>
         <button class="small" ?disabled=${textsOf(record) === undefined} @click=${() => this.#edit(inspected)}>

@@ -62,7 +62,7 @@ export class StoragePanel extends Screen {
             </p>`
             : nothing
         }
-        ${this.#copies()}
+        ${this.#copies(isBusy)}
         ${durability ? html`<p class="quiet-words" id="durability">${text(`storage.durability.${durability}`)}</p>` : nothing}
         <p class="quiet-words">${text(isStored ? 'storage.words' : 'storage.words.memory')}</p>
       </section>
@@ -100,13 +100,16 @@ export class StoragePanel extends Screen {
     </dl>`;
   }
 
-  #copies() {
+  #copies(isBusy: boolean) {
     const others = this.session.copies.names.filter(name => name !== this.session.cluster?.name);
     if (others.length === 0) return nothing;
-    const button = (name: string) =>
-      html`<button class="small danger" @click=${() => this.#deleteCopy(name)}>${text('storage.copy.delete', { name })}</button>`;
+    const buttons = (name: string) =>
+      html`<p class="buttons">
+        <button class="small copy" ?disabled=${isBusy} @click=${() => this.session.startCopy(name)}>${text('in-use.earlier', { name })}</button>
+        <button class="small danger" ?disabled=${isBusy} @click=${() => this.#deleteCopy(name)}>${text('storage.copy.delete', { name })}</button>
+      </p>`;
     return html`<p class="quiet-words">${text('storage.copies')}</p>
-      <p class="buttons" id="copies">${others.map(button)}</p>`;
+      <div id="copies">${others.map(buttons)}</div>`;
   }
 
   async #deleteCopy(name: string): Promise<void> {

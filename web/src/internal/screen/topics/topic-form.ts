@@ -52,7 +52,7 @@ export class TopicForm extends Screen {
             <textarea name="configs" rows="3" autocapitalize="off" autocorrect="off" spellcheck="false" placeholder="cleanup.policy=compact"></textarea>
           </label>
         </details>
-        <p class="buttons"><button class="primary" ?disabled=${this.#isBusy}>${text('create.button')}</button></p>
+        <p class="buttons"><button class="primary" aria-disabled=${this.#isBusy}>${text('create.button')}</button></p>
         ${this.#isBusy ? awaited() : nothing}
         ${
           this.#failure

@@ -79,13 +79,15 @@ export class Transacting extends Changing {
 
   /** In turn. What cannot be done any more by then is left out. */
   act(writer: Writer, what: Act): Promise<void> {
+    // By its turn another may be followed, or none.
+    const topic = this.#topic?.name;
     return (this.#acting = this.#acting.then(async () => {
       if (!ACTS[writer.stage].includes(what)) return;
       delete writer.exception;
       this.waiting = writer;
       this.changed();
       try {
-        if (what === 'send') await this.#send(writer);
+        if (what === 'send') await this.#send(writer, topic);
         else await this.#step(writer, what);
       } catch (error) {
         const { code } = failureOf(error);
@@ -108,8 +110,7 @@ export class Transacting extends Changing {
     writer.stage = step === 'begin' ? 'open' : 'ready';
   }
 
-  async #send(writer: Writer): Promise<void> {
-    const topic = this.#topic?.name;
+  async #send(writer: Writer, topic: string | undefined): Promise<void> {
     if (topic === undefined) return;
     const value = `${writer.name}${++writer.sent}`;
     await writer.producer.send({ topic, messages: [{ value, partition: 0 }] });

@@ -31,6 +31,14 @@ export class TransactionsCard extends Screen {
     if (this.isConnected) void this.transacting.follow(live.topics.find(({ name }) => name === selected));
   }
 
+  /** One that is fenced has no buttons: the focus goes to its title, which says so. */
+  override update(changed: Map<PropertyKey, unknown>): void {
+    const control = (this.getRootNode() as ShadowRoot).activeElement;
+    const title = control?.closest('.writer')?.querySelector('h4');
+    super.update(changed);
+    if (!control?.isConnected) title?.focus({ preventScroll: true });
+  }
+
   /** A button that has done its work gives the focus to the one that goes on. */
   override updated(): void {
     const active = (this.getRootNode() as ShadowRoot).activeElement;
@@ -71,7 +79,7 @@ export class TransactionsCard extends Screen {
     const buttons = stage === 'starting' && exception ? ACTS.starting : BUTTONS;
     const isLast = writer === this.transacting.writers.at(-1);
     return html`<li class="writer" data-producer=${name} data-stage=${stage}>
-      <h4>
+      <h4 tabindex="-1">
         ${text('transactions.producer', { name })}
         <span class="badge ${isTroubled ? 'out' : ''}">${text(`transactions.stage.${stage}`)}</span>
       </h4>
