@@ -9,6 +9,7 @@ import type { LabHome } from '../internal/lab/home.js';
 import { language, text, watchLanguage } from '../internal/locale.js';
 import { loadPreferences, theme, watchTheme } from '../internal/preferences.js';
 import { defineElements } from '../internal/screen/define.js';
+import { catchFocus } from '../internal/screen/focus.js';
 import { coming, didNotCome } from '../internal/screen/fragments.js';
 import { live, playground } from '../internal/screen/playground.js';
 import { addressOf, placeAt, type ScreenId } from '../internal/screen/screens.js';
@@ -110,6 +111,10 @@ export class OttlaPlayground extends LitElement {
   override render() {
     if (!this.#session) return html``;
     return playground({ home: this.#home, addresses: this.#addresses }, this.#shown(this.#session));
+  }
+
+  override firstUpdated(): void {
+    catchFocus(this.shadowRoot!);
   }
 
   #shown(session: Session) {

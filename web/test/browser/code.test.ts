@@ -105,6 +105,15 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
     expect(await tab.look('return root.querySelector(of).value', SOURCE)).toBe('// mine');
   });
 
+  test('an example that was edited does not take the place of what was set aside', async () => {
+    for (const source of ['// mine', '// edited']) {
+      await tab.fill(SOURCE, source);
+      await tab.click('.examples button', 'Transactions');
+    }
+    await tab.click('.examples button', 'Your earlier code 2');
+    expect(await tab.look('return root.querySelector(of).value', SOURCE)).toBe('// mine');
+  });
+
   test('kafkajs finds what is set in its environment, and gives no advice about partitioners', async () => {
     await run(`new (require('kafkajs').Kafka)({ brokers: ['broker-1:9092'] }).producer();`);
     await note('Finished');

@@ -115,6 +115,12 @@ describe.each(BROWSERS)('in %s', (_, start) => {
     expect(await tab.text('[data-note=other-build]')).toContain('written by build second-');
   });
 
+  test('the second half of a double click neither forks nor closes', async () => {
+    const second = `return root.querySelector(of).dispatchEvent(new MouseEvent('click', { detail: 2, cancelable: true }))`;
+    for (const button of ['#fork', '[data-branch="1"] button:last-child'])
+      expect(await tab.look(second, button)).toBe(false);
+  });
+
   test('a lesson asks before they are open', async () => {
     await reloadAt('#lesson/1');
     await isAt('#discard-title');

@@ -295,6 +295,14 @@ test('a lesson goes on after a look at the list, as long as its world is open', 
   expect(await done()).toBe(0);
 });
 
+test('who leaves a lesson reads on at the title of what comes', async () => {
+  await openFirst();
+  await tab.click('.place a');
+  await tab.until('the title of the list', `return root.activeElement?.id === 'lessons-title'`);
+  await tab.look(`location.hash = '#lab'`);
+  await tab.until('the title of the Lab', `return root.activeElement?.matches('[data-home=lab] h2')`);
+});
+
 test('time stands still behind the list', async () => {
   await openFirst();
   await tab.click('#transport-play');

@@ -21,8 +21,31 @@ export function holdFocus(part: HTMLElement, { near, otherwise, ...how }: Refuge
       return;
     }
     if (!place?.isConnected) return root.querySelector<HTMLElement>(otherwise)?.focus(how);
-    // A title reads -1 as it is, and takes the focus only once that is written.
-    if (place.tabIndex < 0) place.tabIndex = -1;
-    place.focus(how);
+    focus(place, how);
   };
+}
+
+/** Where all that was shown has gone, title and control, and nothing has taken the focus, it goes to the title of what comes. */
+export function catchFocus(root: ShadowRoot): void {
+  const title = () => root.querySelector<HTMLElement>('main h2:not(.visually-hidden)');
+  let held: (Node | null)[] | undefined;
+  const isDropped = () => held?.every(node => !node?.isConnected) && document.activeElement === document.body;
+  const pickUp = () => {
+    const place = isDropped() && document.hasFocus() && title();
+    if (place) focus(place, { preventScroll: true });
+  };
+  for (const type of ['pointerdown', 'focusin'])
+    document.addEventListener(type, event => {
+      if (!event.composedPath().includes(root)) held = undefined;
+    });
+  root.addEventListener('focusin', ({ target }) => (held = [target as Node, title()]));
+  // A frame later: a part that knows a better place comes first.
+  const observer = new MutationObserver(() => isDropped() && requestAnimationFrame(pickUp));
+  observer.observe(root, { childList: true, subtree: true });
+}
+
+function focus(place: HTMLElement, how: FocusOptions): void {
+  // A title reads -1 as it is, and takes the focus only once that is written.
+  if (place.tabIndex < 0) place.tabIndex = -1;
+  place.focus(how);
 }

@@ -4,20 +4,11 @@ import { html, nothing } from 'lit';
 import type { Changing } from '../changing.js';
 import { size } from '../format.js';
 import { text, textIfKnown } from '../locale.js';
-import type { Life } from '../session.js';
 import { deleteCluster } from './delete-cluster.js';
 import { failureWords, shownText } from './fragments.js';
 import { Screen } from './screen.js';
 
 export class LifeScreen extends Screen {
-  /** As it was drawn last. */
-  #at: Life['at'] | undefined;
-  #hasBeenUsed = false;
-
-  override firstUpdated(): void {
-    this.parentElement?.addEventListener('focusin', () => (this.#hasBeenUsed = true), { once: true });
-  }
-
   protected override sources(): Changing[] {
     return [...super.sources(), this.session.copies];
   }
@@ -118,18 +109,7 @@ export class LifeScreen extends Screen {
   }
 
   override updated(): void {
-    const { at } = this.session.life;
     // The question of the second tab is the only thing on the page: the keyboard starts there.
-    if (at === 'in-use') this.querySelector<HTMLElement>('[autofocus]')?.focus();
-    else if (at !== this.#at && this.#hasBeenUsed) requestAnimationFrame(() => this.#catchFocus());
-    this.#at = at;
-  }
-
-  /** Whatever ends or starts a cluster goes with that, and the keyboard would be nowhere. */
-  #catchFocus(): void {
-    const title = this.parentElement?.querySelector<HTMLElement>('#life-title, #screen-title');
-    if (!title || document.activeElement !== document.body) return;
-    title.tabIndex = -1;
-    title.focus({ preventScroll: true });
+    if (this.session.life.at === 'in-use') this.querySelector<HTMLElement>('[autofocus]')?.focus();
   }
 }

@@ -49,6 +49,11 @@ export function guardComposition(event: KeyboardEvent): void {
   }
 }
 
+/** For a button whose deed is not to be done again by the second half of a double click. */
+export function once(deed: () => unknown = () => {}): (click: MouseEvent) => unknown {
+  return click => (click.detail > 1 ? click.preventDefault() : deed());
+}
+
 /** Scrolls until there is room on the screen below the part's `.above-effect`. */
 export function showBelow(part: Element | null): void {
   part?.querySelector('.above-effect')?.scrollIntoView({ block: 'nearest' });

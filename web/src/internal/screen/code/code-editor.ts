@@ -10,8 +10,16 @@ import { EXAMPLES } from './examples.js';
 import { indent, newLine, write } from './writing.js';
 
 const SOURCE_KEY = 'ottla.code';
-/** What an example took the place of: the field forgets what it could undo when its screen is left. */
-const EARLIER_KEY = 'ottla.code.earlier';
+/** What examples took the place of, the latest first: the field forgets what it could undo when its screen is left. */
+const EARLIER_KEYS = ['', '.2', '.3', '.4', '.5'].map(end => `ottla.code.earlier${end}`);
+
+const earlier = () => EARLIER_KEYS.flatMap(key => load(key) ?? []);
+
+function setAside(source: string): void {
+  if (!source.trim() || EXAMPLES.some(example => example.source === source)) return;
+  const kept = [...new Set([source, ...earlier()])].slice(0, EARLIER_KEYS.length);
+  kept.forEach((source, index) => keep(EARLIER_KEYS[index]!, source));
+}
 
 export class CodeEditor extends Part {
   static override properties = { program: { attribute: false } };
@@ -39,7 +47,6 @@ export class CodeEditor extends Part {
 
   override render() {
     const { isRunning } = this.program;
-    const earlier = load(EARLIER_KEY);
     return html`
       <div class="examples" role="group" aria-labelledby="code-examples">
         <span id="code-examples">${text('code.examples')}</span>
@@ -47,7 +54,10 @@ export class CodeEditor extends Part {
           ({ id, source }) =>
             html`<button type="button" @click=${() => this.#replace(source)}>${text(`code.example.${id}`)}</button>`,
         )}
-        ${earlier ? html`<button type="button" @click=${() => this.#replace(earlier)}>${text('code.earlier')}</button>` : nothing}
+        ${earlier().map(
+          (source, index) =>
+            html`<button type="button" @click=${() => this.#replace(source)}>${text('code.earlier')} ${index > 0 ? index + 1 : nothing}</button>`,
+        )}
       </div>
       <label for="code-source">${text('code.source')}</label>
       <textarea
@@ -95,8 +105,7 @@ export class CodeEditor extends Part {
 
   /** Undone like anything typed, so that nobody's own code is lost by it. */
   #replace(source: string): void {
-    const { value } = this.#field;
-    if (value.trim() && !EXAMPLES.some(example => example.source === value)) keep(EARLIER_KEY, value);
+    setAside(this.#field.value);
     this.requestUpdate();
     this.#field.focus();
     this.#field.select();

@@ -8,6 +8,7 @@ import { BRANCHES_MAX } from '../../lab/work.js';
 import { LINK_BYTES_MAX, LINK_LENGTH_WARNED } from '../../link.js';
 import { text } from '../../locale.js';
 import { shownText } from '../fragments.js';
+import { once } from '../part.js';
 import { LabScreen } from './lab-screen.js';
 
 /** Characters of a text that are drawn, anew with each step: all that a link can hold. A file may have a million lines. */
@@ -29,7 +30,7 @@ export class AboutPanel extends LabScreen {
         <header class="card-bar">
           <h2 id="about-title"><span class="quiet-words">${text('about.title')}</span> ${text('about.seed', { seed: state.seed })}</h2>
           <p class="buttons">
-            <button class="small" id="fork" ?disabled=${isFull} @click=${() => this.lab.fork()}>${text('about.fork')}</button>
+            <button class="small" id="fork" ?disabled=${isFull} @click=${once(() => this.lab.fork())}>${text('about.fork')}</button>
             <button class="small" id="save" @click=${this.#save}>${text('about.save')}</button>
             <button class="small" id="link" @click=${this.#copy}>${text('about.link')}</button>
           </p>

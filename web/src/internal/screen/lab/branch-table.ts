@@ -7,6 +7,7 @@ import { moment } from '../../lab/moment.js';
 import { text } from '../../locale.js';
 import type { Changing } from '../../changing.js';
 import { rolling } from '../rolling.js';
+import { once } from '../part.js';
 import { LabScreen } from './lab-screen.js';
 
 export class BranchTable extends LabScreen {
@@ -101,7 +102,7 @@ export class BranchTable extends LabScreen {
           <button class="small" ?disabled=${isShown} @click=${() => this.lab.show(branch)}>
             ${isShown ? text('branches.shown') : text('branches.show')}
           </button>
-          <button class="small" @click=${() => this.lab.close(branch)}>${text('branches.close')}</button>
+          <button class="small" @click=${once(() => this.lab.close(branch))}>${text('branches.close')}</button>
         </p>
       </td>
     </tr>`;

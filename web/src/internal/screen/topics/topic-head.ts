@@ -11,6 +11,7 @@ import type { Partition, Topic } from '../../../public/types.js';
 import { confirm } from '../dialog.js';
 import type { Refuge } from '../focus.js';
 import { awaited, failureWords } from '../fragments.js';
+import { once } from '../part.js';
 import { guardComposition, Screen } from '../screen.js';
 import { addressOf } from '../screens.js';
 
@@ -84,7 +85,7 @@ export class TopicHead extends Screen {
           <span>${text('topic.move.to')}</span>
           <input name="replicas" pattern="\\s*[0-9]+(\\s*,\\s*[0-9]+)*\\s*" placeholder="2, 3" autocomplete="off" required />
         </label>
-        <button @click=${once}>${text('topic.move')}</button>
+        <button @click=${once()}>${text('topic.move')}</button>
       </form>
       <button class="danger" id="delete-topic" @click=${() => this.#delete(topic)}>${text('topic.delete')}</button>
     </div>`;
@@ -99,7 +100,7 @@ export class TopicHead extends Screen {
         <span>${text('topic.partitions')}</span>
         <input name="count" type="number" inputmode="numeric" min=${length + 1} .value=${String(length + 1)} required />
       </label>
-      <button @click=${once}>${text('topic.partitions.add')}</button>
+      <button @click=${once()}>${text('topic.partitions.add')}</button>
     </form>`;
   }
 
@@ -150,11 +151,6 @@ export class TopicHead extends Screen {
     if (this.#awaited.get(id) === waiting) this.#awaited.delete(id);
     this.requestUpdate();
   }
-}
-
-/** The second half of a double click would find the next count filled in, and no partition can be taken back. */
-function once(click: MouseEvent): void {
-  if (click.detail > 1) click.preventDefault();
 }
 
 function row(partition: Partition) {
