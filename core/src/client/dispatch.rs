@@ -118,6 +118,12 @@ impl Question {
     /// another connection may end, as from the Java client's `Admin`.
     pub(super) fn is_asked_again(&self, error: &ClientError) -> bool {
         match (self.target(), error) {
+            // The epoch is the asker's, and may be of a topic that was made anew since.
+            (_, ClientError::Kafka(ErrorCode::UnknownLeaderEpoch, _))
+                if matches!(self, Self::OffsetForLeaderEpoch { .. }) =>
+            {
+                false
+            }
             (Target::Leader(..), error) => error.is_retriable_for_readers(),
             _ if self.is_asked_once() => false,
             (_, ClientError::Kafka(code, _))

@@ -14,7 +14,11 @@ use kafka_wire::{
 
 use kafka_wire_core::KafkaEncode;
 
-use super::{history::Key, swarm::Swarm, visitor::topic_name};
+use super::{
+    history::Key,
+    swarm::Swarm,
+    visitor::{CHURNED, topic_name},
+};
 use crate::{
     client::message::Head,
     config::topic::{OFFSETS_TOPIC, TRANSACTIONS_TOPIC},
@@ -42,7 +46,7 @@ pub(super) fn frames(swarm: &Swarm, rng: &mut Rng) -> Vec<Bytes> {
     let frame = match rng.below(5) {
         0 => {
             let mut row = CreatePartitionsTopic::default();
-            row.name = format!("churned-{}", rng.below(u64::from(swarm.churned).max(1))).into();
+            row.name = format!("{CHURNED}{}", rng.below(u64::from(swarm.churned).max(1))).into();
             (row.count, row.assignments) = (1 + rng.below(PARTITIONS_MAX) as i32, None);
             let mut request = CreatePartitionsRequest::default();
             (request.topics, request.timeout_ms) = (vec![row], TIMEOUT_MS);

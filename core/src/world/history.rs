@@ -84,8 +84,10 @@ pub struct History {
     /// Of all time, also by a cluster that is gone.
     pub(super) records_acknowledged: u64,
     transfers: Runs<Arc<Transfer>>,
-    /// Values that were given to those who read what is committed, and when.
-    committed_reads: Runs<(Instant, Key, u64)>,
+    /// Values that were given to the members of the world's group, and when. Where there are transfers they read what is committed.
+    given: Runs<(Instant, Key, u64)>,
+    /// The group may have read more than that: by a consumer of the script's, or of an earlier cluster.
+    pub(super) has_group_read_more: bool,
     /// Logs of which nothing is promised: their files were damaged, or a script has deleted them.
     forgotten: SortedSet<Key>,
     /// Why the records were not taken that were sent when all was settled.
@@ -108,12 +110,12 @@ impl History {
         self.transfers.push(Arc::new(transfer));
     }
 
-    pub(super) fn push_committed_read(&mut self, at: Instant, key: Key, value: u64) {
-        self.committed_reads.push((at, key, value));
+    pub(super) fn push_given(&mut self, at: Instant, key: Key, value: u64) {
+        self.given.push((at, key, value));
     }
 
-    pub(super) fn committed_reads(&self) -> impl Iterator<Item = (Instant, Key, u64)> {
-        self.committed_reads.iter().copied()
+    pub(super) fn given(&self) -> impl Iterator<Item = (Instant, Key, u64)> {
+        self.given.iter().copied()
     }
 
     pub(super) fn transfers(&self) -> impl Iterator<Item = &Transfer> {
@@ -145,7 +147,8 @@ impl History {
     pub(super) fn begin_anew(&mut self, is_whole: bool) {
         let forgotten = if is_whole { SortedSet::new() } else { std::mem::take(&mut self.forgotten) };
         let records_acknowledged = self.records_acknowledged;
-        let before = std::mem::replace(self, Self { forgotten, records_acknowledged, ..Self::default() });
+        let anew = Self { forgotten, records_acknowledged, has_group_read_more: true, ..Self::default() };
+        let before = std::mem::replace(self, anew);
         // A coordinator on another disk may still know up to where a group has read.
         for transfer in before.transfers().filter(|transfer| transfer.end != TransferEnd::Aborted) {
             self.push_transfer(Transfer { values: Vec::new(), end: TransferEnd::Unknown, ..transfer.clone() });
@@ -167,7 +170,7 @@ impl History {
 
     /// What a clone copies, in bytes.
     pub(super) fn own_bytes(&self) -> u64 {
-        self.recorded.own_bytes() + self.committed_reads.own_bytes()
+        self.recorded.own_bytes() + self.given.own_bytes()
     }
 }
 

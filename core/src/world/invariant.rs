@@ -41,7 +41,7 @@ use super::{
     mark,
     server::Server,
     swarm::{Row, Swarm},
-    visitor::topic_name,
+    visitor::{CHURNED, topic_name},
 };
 use crate::{
     broker::Topics,
@@ -92,6 +92,8 @@ pub struct Invariants {
     ghosts: SortedMap<(u32, TopicPartition), Ghost>,
     /// The name of each topic that was made and not deleted.
     topics: SortedMap<TopicId, String>,
+    /// Topics that come and go. No transaction writes to them.
+    churned: SortedSet<TopicId>,
     quorum: QuorumGhost,
     replication: ReplicationGhost,
     letting_go: LettingGo,
@@ -127,6 +129,7 @@ impl Invariants {
             violation: None,
             ghosts: SortedMap::new(),
             topics: SortedMap::new(),
+            churned: SortedSet::new(),
             quorum: QuorumGhost::new(swarm),
             servers: swarm.brokers,
             replication: ReplicationGhost::new(swarm),
@@ -280,6 +283,7 @@ impl Invariants {
             Event::TopicCreated { topic, .. } => {
                 let found = server.node.as_ref().and_then(|node| node.topics()?.catalog.topic(topic));
                 self.topics.extend(found.map(|found| (topic, found.name.clone())));
+                self.churned.extend(found.filter(|found| found.name.starts_with(CHURNED)).map(|_| topic));
             }
             Event::ConfigChanged { topic } => {
                 if let Some(found) = server.node.as_ref().and_then(|node| node.topics()?.catalog.topic(topic)) {
@@ -315,10 +319,17 @@ impl Invariants {
     /// logs where it is a document of the broker's. Gives topics and partitions; nothing for all of them.
     pub(super) fn on_damaged(&mut self, server: u32, file: &str) -> Option<(String, PartitionIndex)> {
         self.damage.add(server, file);
-        self.suspect(server, Evidence::None);
         self.quorum.forget(server);
-        let (topic, partition) = layout::parse_partition_dir(layout::parse(file)?.0)?;
-        Some((topic.to_owned(), partition))
+        let log = layout::parse(file).and_then(|(dir, _)| layout::parse_partition_dir(dir));
+        let hit = log.filter(|(topic, _)| *topic != METADATA_TOPIC);
+        for (_, id) in self.ghosts.keys().filter(|(of, _)| *of == server) {
+            // A deletion may come undone, and then nobody knows the name.
+            let name = self.topics.get(&id.topic);
+            if hit.zip(name).is_none_or(|(hit, name)| hit == (name, id.partition)) {
+                self.replication.losses.suspect(*id, server, Evidence::None);
+            }
+        }
+        log.map(|(topic, partition)| (topic.to_owned(), partition))
     }
 
     /// A broker may be without something that it had acknowledged. Others may have it.
@@ -350,6 +361,7 @@ impl Invariants {
         let is_damaged = self.damage.is_on(server);
         if is_damaged {
             self.mark("damage keeps a log dir closed");
+            self.suspect(server, Evidence::None);
         }
         is_damaged
     }

@@ -132,9 +132,20 @@ impl Network {
         self.lag.draw(now, rng) + slow.unwrap_or_default().draw(now, rng)
     }
 
-    pub fn heal(&mut self) {
-        self.cuts.clear();
-        (self.lag, self.slow_api) = (Lateness::default(), None);
+    /// Gives the connections on which a fault may still hold something back, as `between` does.
+    pub fn heal(&mut self, now: Instant) -> Vec<(ConnectionId, bool)> {
+        let (lag, slow_api) = (std::mem::take(&mut self.lag), self.slow_api.take());
+        let mut hindered = Vec::new();
+        if lag.one_in > 0 || slow_api.is_some() {
+            hindered.extend(self.links.keys().flat_map(|connection| [(*connection, true), (*connection, false)]));
+        }
+        for ((from, to), _) in std::mem::take(&mut self.cuts).iter().filter(|(_, until)| **until > now) {
+            hindered.extend(self.between(*from, *to));
+        }
+        for (connection, to_server) in &hindered {
+            self.links.get_mut(connection).into_iter().for_each(|link| link.direction(*to_server).last_due = now);
+        }
+        hindered
     }
 
     /// Connections on which `from` sends to `to`, and whether that is towards the server.

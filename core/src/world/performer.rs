@@ -52,9 +52,14 @@ impl World {
                 self.catch_up(server, input);
             }
             Occurrence::Input { .. } => {}
-            Occurrence::Room { server } => self.servers[server as usize].disk.set_capacity(None),
+            Occurrence::Room { server } => {
+                let server = &mut self.servers[server as usize];
+                if self.now >= server.storage.full_until {
+                    server.disk.set_capacity(server.storage.capacity);
+                }
+            }
             Occurrence::Memory { server } => {
-                self.servers[server as usize].memory = None;
+                self.servers[server as usize].memory.take_if(|(_, until)| self.now >= *until);
                 self.limit_memory(server);
             }
             Occurrence::Fault(fault) => self.befall(fault),
@@ -79,10 +84,11 @@ impl World {
     }
 
     fn start(&mut self, index: u32) {
-        if self.servers[index as usize].node.is_some() {
+        let server = &self.servers[index as usize];
+        if server.node.is_some() || self.now < server.down_until {
             return;
         }
-        let blocked_until = self.servers[index as usize].storage.blocked_until;
+        let blocked_until = server.storage.blocked_until;
         if self.now < blocked_until {
             // Another tab has the database: opening it does not end.
             return self.schedule.push(blocked_until, Occurrence::Start { server: index });
@@ -185,20 +191,21 @@ impl World {
                 self.examine();
                 let server = &mut self.servers[index as usize];
                 self.invariants.on_ended(server, Loss::Nothing);
-                self.schedule.push(self.now + server.stopping.unwrap_or_default(), Occurrence::Start { server: index });
+                let down = server.stopping.unwrap_or_default();
+                self.start_after(index, down);
                 self.end(index);
             }
             NodeAnswer::CannotOpen(_) if self.servers[index as usize].storage.has_failed => {
                 // Storage failed while it was opened: a host tries again.
                 self.invariants.mark("opening failed");
                 self.end(index);
-                self.schedule.push(self.now + REOPEN_AFTER, Occurrence::Start { server: index });
+                self.start_after(index, REOPEN_AFTER);
             }
             NodeAnswer::CannotOpen(_) if self.invariants.may_not_open(index) => {
                 // Its files are not what was written, and it says so: somebody puts another disk in.
                 self.end(index);
                 self.servers[index as usize].is_replaced = true;
-                self.schedule.push(self.now + REOPEN_AFTER, Occurrence::Start { server: index });
+                self.start_after(index, REOPEN_AFTER);
             }
             NodeAnswer::CannotOpen(why) => self.invariants.cannot_open(self.now, index, why),
         }

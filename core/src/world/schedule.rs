@@ -131,6 +131,14 @@ impl Schedule {
         self.next += 1;
     }
 
+    /// What `is_meant` happens `now`, in the order of pushing.
+    pub fn hasten(&mut self, now: Instant, is_meant: impl Fn(&Occurrence) -> bool) {
+        for Reverse((at, number, place)) in std::mem::take(&mut self.order) {
+            let at = if self.kept[place as usize].as_ref().is_some_and(&is_meant) { now } else { at };
+            self.order.push(Reverse((at, number, place)));
+        }
+    }
+
     pub fn next_at(&self) -> Option<Instant> {
         self.order.peek().map(|Reverse((at, ..))| *at)
     }

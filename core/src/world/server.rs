@@ -39,6 +39,8 @@ pub struct Server {
     pub(super) is_ready: bool,
     /// A clean shutdown is under way, after which it is down for so long.
     pub(super) stopping: Option<Duration>,
+    /// No process is started before.
+    pub(super) down_until: Instant,
     /// Nothing happens in it until then.
     pub(super) paused_until: Instant,
     /// Connections that it does not read for now.
@@ -54,8 +56,8 @@ pub struct Server {
     pub(super) grain_next: Option<CrashGrain>,
     /// The next process finds an empty disk.
     pub(super) is_replaced: bool,
-    /// What memory there is, if little.
-    pub(super) memory: Option<MemoryLimits>,
+    /// What memory there is, if little, and until when.
+    pub(super) memory: Option<(MemoryLimits, Instant)>,
     /// Events of this life that were looked at.
     looked_at: u64,
     /// Of all lives before this one.
@@ -116,6 +118,8 @@ pub(super) struct StorageMood {
     pub is_volatile: bool,
     /// Bytes that each new one holds.
     pub capacity: Option<u64>,
+    /// It has room again then.
+    pub full_until: Instant,
     /// It takes so many times as long, until then.
     pub slow: Option<(u32, Instant)>,
     /// Some call of this life failed.
@@ -192,6 +196,7 @@ impl Server {
             options,
             is_ready: false,
             stopping: None,
+            down_until: Instant(0),
             paused_until: Instant(0),
             unread: SortedSet::new(),
             waiting: VecDeque::new(),
@@ -224,7 +229,7 @@ impl Server {
     pub(super) fn memory_limits(&self) -> MemoryLimits {
         let Self { options: NodeOptions { network, dir, .. }, .. } = self;
         let whole = MemoryLimits { request_bytes: network.request_memory_max, hot_bytes: dir.hot_bytes_max };
-        self.memory.unwrap_or(whole)
+        self.memory.map_or(whole, |(left, _)| left)
     }
 
     /// The process is gone.

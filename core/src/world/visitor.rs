@@ -342,6 +342,8 @@ pub(super) fn name_of(index: u32) -> String {
 
 /// What the names of topics begin with that stay.
 const TOPIC: &str = "stays-";
+/// And of those that are made and deleted all the time.
+pub(super) const CHURNED: &str = "churned-";
 
 /// Of a topic that stays.
 pub(super) fn topic_name(topic: u32) -> String {

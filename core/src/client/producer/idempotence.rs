@@ -16,6 +16,8 @@
 //!   batch is fenced. What is stamped behind a batch that waits for that epoch goes to no leader that may not know the producer.
 //! - A batch that is refused for its sequence while a copy of it is still unaccounted for is given up: sent again in the next epoch
 //!   it would be there twice if that copy came first.
+//! - Another topic id under the same name breaks them too: a broker that is behind may have told it, and back at the right topic
+//!   a batch with sequence 0 would be taken for a copy of the first.
 //! - When epochs run out, another producer id is asked for.
 //!
 //! Differs from the Java client: it does not wait for a leader's first answer, and loses a batch that was overtaken then
@@ -105,7 +107,9 @@ impl Idempotence {
             return self.refused.clone().map_or(Ok(false), Err);
         };
         let topic = place.topic_id;
-        let is_counted = sequences.counted == Some((identity, topic));
+        let counted = sequences.counted.filter(|(under, _)| *under == identity);
+        let is_counted = counted.is_some();
+        sequences.is_broken |= counted.is_some_and(|(_, to)| to != topic);
         if is_transactional && is_counted && sequences.is_broken {
             // The next epoch comes with the transaction's end.
             return Err(ErrorCode::TransactionAbortable.into());

@@ -180,6 +180,14 @@ fn a_leader_is_asked_where_an_epoch_ends_as_the_latest_that_is_known() {
 }
 
 #[test]
+fn who_asks_in_an_epoch_that_the_leader_does_not_know_hears_of_it_at_once() {
+    let mut stage = Stage::new(Script::default());
+    stage.script.next(Api::OffsetForLeaderEpoch, Reaction::Error(ErrorCode::UnknownLeaderEpoch));
+    let asked = Question::OffsetForLeaderEpoch { topic: "t".to_owned(), partition: 0, epoch: 2, leader_epoch: 5 };
+    assert_eq!(stage.answer_to(asked), Err(ErrorCode::UnknownLeaderEpoch.into()));
+}
+
+#[test]
 fn a_broker_that_is_doubted_is_asked_only_for_what_it_leads_while_there_is_another() {
     let ports_while_doubting = |doubted: &[u16]| {
         let mut stage = Stage::with_options(Script::default(), ClientOptions::new(vec![address(1), address(2)]));

@@ -13,10 +13,12 @@
 //! - `nonmonotonic-send`: of two sends the later one stands before the earlier one.
 //! - `offset-rewrite` (ours): a value does not stand where its acknowledgement says.
 //!
-//! Where values stand is taken from everything that was read and from acknowledgements. Offsets are compared by their place
-//! among those that hold something, since a log may have gaps.
+//! Where values stand is taken from everything that was read and from acknowledgements. A log may have gaps: only what is known
+//! to hold something can be left out, and of a compacted log only the last record of a key.
 //!
 //! Transactions bring `G1b`, `G1c` and their kin: a pass of its own over the same `Standing`.
+
+use std::ops::Range;
 
 use super::{Anomaly, History, Key, Operation, Outcome, Recorded, TransferEnd};
 use crate::{
@@ -37,8 +39,8 @@ struct Standing {
     latest: SortedMap<u64, Offset>,
     /// The last offset that anybody read.
     bound: Option<Offset>,
-    /// The offsets that hold something, in order.
-    places: Vec<Offset>,
+    /// The offsets that hold something which compaction has taken from no replica, in order.
+    lasting: Vec<Offset>,
 }
 
 impl Standing {
@@ -56,13 +58,9 @@ impl Standing {
         self.read.range((value, Offset::MIN)..=(value, Offset::MAX)).map(|(_, offset)| *offset).collect()
     }
 
-    /// How many places it is from one offset to the other.
-    fn step(&self, from: Offset, to: Offset) -> Option<i64> {
-        let from = self.places.binary_search(&from).ok()?;
-        if self.places.get(from + 1) == Some(&to) {
-            return Some(1);
-        }
-        Some(self.places.binary_search(&to).ok()? as i64 - from as i64)
+    /// Whether who reads `to` right after `from` has missed something.
+    fn skips(&self, from: Offset, to: Offset) -> bool {
+        to > from + 1 && self.lasting.get(self.lasting.partition_point(|at| *at <= from)).is_some_and(|next| *next < to)
     }
 }
 
@@ -77,15 +75,45 @@ impl History {
     ) -> Vec<Anomaly> {
         let mut standings = self.standings(&key_of);
         let mut found = Vec::new();
-        let is_compacted = key_of(0).is_some();
-        self.check_within_polls(&standings, |key| is_compacted || has_lost(key), &mut found);
+        self.check_within_polls(&standings, &has_lost, &mut found);
         standings.retain(|key, _| !has_lost(*key));
         check_offsets(&standings, &mut found);
         self.check_sends(&standings, &key_of, &was_unknown, &mut found);
-        self.check_polls(&standings, is_compacted, &mut found);
+        self.check_polls(&standings, &mut found);
         self.check_order_of_sends(&standings, &mut found);
         self.check_order_under_way(&standings, &mut found);
         found
+    }
+
+    /// A committed record that is there to the end, and that no member was given, though their group says it `has_read` that part.
+    pub(in crate::world) fn passed_over(
+        &self,
+        has_read: impl Fn(Key) -> Option<Range<Offset>>,
+        key_of: impl Fn(u64) -> Option<u64>,
+    ) -> Option<(Key, Offset)> {
+        let mut owed = self.committed();
+        self.given().for_each(|(_, _, value)| _ = owed.remove(&value));
+        self.kept().filter(|_| !self.has_group_read_more).find_map(|recorded| {
+            let Operation::Read { key, records, .. } = &recorded.operation else { return None };
+            let (read, latest) = (has_read(*key)?, latest(records, &key_of));
+            let mut missed = records.iter().filter(|(at, value)| read.contains(at) && owed.contains(value));
+            let (at, _) = missed.find(|(at, value)| key_of(*value).is_none_or(|key| latest.get(&key) == Some(at)))?;
+            Some((*key, *at))
+        })
+    }
+
+    /// Values that count if they are in a log: not those that may have been aborted, which compaction takes whatever is behind
+    /// them, nor a script's, of which nothing is known.
+    fn committed(&self) -> SortedSet<u64> {
+        let mut committed = SortedSet::new();
+        for recorded in self.recorded() {
+            if let Operation::Send { values, .. } = &recorded.operation {
+                committed.extend(values.iter().copied());
+            }
+        }
+        let others = self.transfers().filter(|transfer| transfer.end != TransferEnd::Committed);
+        others.flat_map(|transfer| &transfer.values).for_each(|(_, value)| _ = committed.remove(value));
+        committed
     }
 
     fn kept(&self) -> impl Iterator<Item = &Recorded> {
@@ -110,16 +138,18 @@ impl History {
                     }
                     if let Operation::Read { start, .. } = &recorded.operation {
                         standing.last = Some((*start, records.iter().map(|(_, value)| *value).collect()));
-                        let keyed = |(offset, value): &(Offset, u64)| Some((key_of(*value)?, *offset));
-                        standing.latest = records.iter().filter_map(keyed).collect();
+                        standing.latest = latest(records, key_of);
                     }
                 }
                 Operation::Send { .. } | Operation::Reset { .. } => {}
             }
         }
-        for standing in standings.values_mut() {
-            standing.places = standing.at.iter().map(|(offset, _)| *offset).collect();
-            standing.places.dedup();
+        let committed = self.committed();
+        for Standing { at, latest, lasting, .. } in standings.values_mut() {
+            let lasts = |(offset, value): &&(Offset, u64)| {
+                key_of(*value).is_none_or(|key| latest.get(&key) == Some(offset) && committed.contains(value))
+            };
+            *lasting = at.iter().filter(lasts).map(|(offset, _)| *offset).collect();
         }
         standings
     }
@@ -132,10 +162,7 @@ impl History {
         found: &mut Vec<Anomaly>,
     ) {
         let mut begun: SortedMap<u64, Instant> = SortedMap::new();
-        // Compaction takes what was aborted, whatever is behind it.
-        let uncommitted = self.transfers().filter(|transfer| transfer.end != TransferEnd::Committed);
-        let uncommitted: SortedSet<u64> =
-            uncommitted.flat_map(|transfer| transfer.values.iter().map(|(_, value)| *value)).collect();
+        let committed = self.committed();
         for recorded in self.kept() {
             let Operation::Send { key, values, outcome, is_once } = &recorded.operation else { continue };
             let Some(standing) = standings.get(key) else { continue };
@@ -159,7 +186,7 @@ impl History {
                         // S4: compaction takes what was written again later.
                         let is_overwritten = || {
                             let is_older = |key| standing.latest.get(&key) > Some(&offset);
-                            key_of(*value).is_some_and(|key| is_older(key) || uncommitted.contains(value))
+                            key_of(*value).is_some_and(|key| is_older(key) || !committed.contains(value))
                         };
                         let is_missing = |(start, seen): &(Offset, SortedSet<u64>)| {
                             offset >= *start && !seen.contains(value) && !is_overwritten()
@@ -203,10 +230,10 @@ impl History {
             let Some(standing) = standings.get(&key) else { continue };
             for pair in records.windows(2) {
                 let (before, after) = (pair[0].0, pair[1].0);
-                let code = match standing.step(before, after) {
-                    Some(2..) if !has_gaps(key) => "int-poll-skip",
-                    Some(..=0) => "int-nonmonotonic-poll",
-                    _ => continue,
+                let code = match after > before {
+                    true if standing.skips(before, after) && !has_gaps(key) => "int-poll-skip",
+                    true => continue,
+                    false => "int-nonmonotonic-poll",
                 };
                 found.push(Anomaly { code, what: format!("{key:?}: from {before} to {after}") });
             }
@@ -214,7 +241,7 @@ impl History {
     }
 
     /// Between two polls of one reader, unless it was told to go on elsewhere.
-    fn check_polls(&self, standings: &SortedMap<Key, Standing>, is_compacted: bool, found: &mut Vec<Anomaly>) {
+    fn check_polls(&self, standings: &SortedMap<Key, Standing>, found: &mut Vec<Anomaly>) {
         let mut left_off: SortedMap<(u32, Key), Offset> = SortedMap::new();
         for recorded in self.kept() {
             let reader = (recorded.visitor, recorded.operation.key());
@@ -223,11 +250,9 @@ impl History {
                 Operation::Poll { key, records } => {
                     let (Some((first, _)), Some((last, _))) = (records.first(), records.last()) else { continue };
                     let before = left_off.insert(reader, *last);
-                    let step =
-                        standings.get(key).zip(before).and_then(|(standing, before)| standing.step(before, *first));
-                    let code = match step {
-                        Some(2..) if !is_compacted => "poll-skip",
-                        Some(..=0) => "nonmonotonic-poll",
+                    let code = match standings.get(key).zip(before) {
+                        Some((standing, before)) if standing.skips(before, *first) => "poll-skip",
+                        Some((_, before)) if *first <= before => "nonmonotonic-poll",
                         _ => continue,
                     };
                     let what = format!("{key:?}: visitor {} left off at {before:?} and goes on at {first}", reader.0);
@@ -249,7 +274,8 @@ impl History {
             let before = ended.entry((recorded.visitor, *key)).or_default();
             let earlier = before.partition_point(|(ended, _)| *ended <= recorded.begun);
             if let Some((_, furthest)) = earlier.checked_sub(1).and_then(|last| before.get(last))
-                && standings.get(key).is_some_and(|standing| standing.step(*furthest, *base) < Some(1))
+                && standings.contains_key(key)
+                && base <= furthest
             {
                 let what = format!("{key:?}: visitor {} sent to {base} after {furthest}", recorded.visitor);
                 found.push(Anomaly { code: "nonmonotonic-send", what });
@@ -279,6 +305,11 @@ impl History {
             others.insert(place, (*value, *base));
         }
     }
+}
+
+/// Of each key where its last record is.
+fn latest(records: &[(Offset, u64)], key_of: &impl Fn(u64) -> Option<u64>) -> SortedMap<u64, Offset> {
+    records.iter().filter_map(|(offset, value)| Some((key_of(*value)?, *offset))).collect()
 }
 
 fn check_offsets(standings: &SortedMap<Key, Standing>, found: &mut Vec<Anomaly>) {

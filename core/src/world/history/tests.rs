@@ -165,3 +165,34 @@ fn of_a_damaged_log_nothing_is_promised() {
     damaged.forget(KEY);
     assert_eq!(codes(&damaged), Vec::<&str>::new());
 }
+
+/// Odd values have one key, even ones another.
+#[test]
+fn of_a_compacted_log_only_the_last_record_of_a_key_is_missed() {
+    let all = [(0, 1), (1, 2), (2, 4), (3, 3)];
+    let first_of = |polls: &[&[usize]]| {
+        let polls = polls.iter().map(|places| poll(&Vec::from_iter(places.iter().map(|place| all[*place]))));
+        let found = history([kept(&[1, 2, 4, 3], 0)].into_iter().chain(polls).chain([read(0, &all)])).check(
+            |_| false,
+            |value| Some(value % 2),
+            |_, _, _| false,
+        );
+        found.first().map(|anomaly| anomaly.code)
+    };
+    assert_eq!(first_of(&[&[0, 2, 3]]), None);
+    assert_eq!(first_of(&[&[0], &[2, 3]]), None);
+    assert_eq!(first_of(&[&[0, 1, 3]]), Some("int-poll-skip"));
+    assert_eq!(first_of(&[&[0, 1], &[3]]), Some("poll-skip"));
+}
+
+#[test]
+fn a_group_was_given_what_it_says_it_has_read() {
+    let mut history = history([kept(&[1, 2, 4], 0), read(0, &[(0, 1), (1, 2), (2, 4), (3, 9)])]);
+    [1, 4].into_iter().for_each(|value| history.push_given(Instant(0), KEY, value));
+    let missed = [0..3, 0..1, 2..4].map(|read| history.passed_over(|_| Some(read.clone()), |_| None));
+    assert_eq!(missed, [Some((KEY, 1)), None, None]);
+    assert_eq!(history.passed_over(|_| Some(0..3), |value| Some(value % 2)), None, "it was written again");
+    let (values, end) = (vec![(KEY, 2)], TransferEnd::Aborted);
+    history.push_transfer(Transfer { visitor: 1, values, offset: None, end, commits_since: None });
+    assert_eq!(history.passed_over(|_| Some(0..3), |_| None), None);
+}

@@ -45,7 +45,7 @@ impl Invariants {
 
     /// A coordinator that lost what it had decided of a transaction may decide otherwise, or never.
     fn are_decisions_kept(&self) -> bool {
-        self.damage.is_none() && !self.replication.losses.has_lost(|_| true)
+        self.damage.is_none() && !self.replication.losses.has_lost(|id| !self.churned.contains(&id.topic))
     }
 
     /// Whether the members have read everything once, after all was healed, or whether that may never be. They leave then, and
@@ -132,8 +132,20 @@ impl Invariants {
             self.expect(now, result);
         }
         self.check_what_was_seen(now, swarm, servers, history);
-        let result = self.check_last_calls(servers, history);
+        let result = self.check_last_calls(servers, history).and_then(|()| self.check_given(swarm, servers, history));
         self.expect(now, result);
+    }
+
+    /// L7: a committed offset at the end of a log says nothing of what was left out on the way there.
+    fn check_given(&self, swarm: &Swarm, servers: &[Server], history: &History) -> Checked {
+        let has_read = |key: Key| {
+            let id = partition_of(servers, key).filter(|_| self.must_group_read(swarm) && !self.has_lost(key))?;
+            Some(self.letting_go.furthest_start(id)..groups::read_to(servers, &topic_name(key.topic), key.partition)?)
+        };
+        match history.passed_over(has_read, |value| swarm.key_of(value)) {
+            Some((key, at)) => Err(("L7", format!("{key:?}: the group is beyond {at}, which no member was given"))),
+            None => Ok(()),
+        }
     }
 
     /// What holds however a world ended.

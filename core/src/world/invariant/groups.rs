@@ -7,7 +7,7 @@ use crate::{
     broker::{Broker, Topics},
     client::consumer::assignor::subscriber::read_assignment,
     coordinator::{
-        Coordinator, LogRecord, Recorded,
+        LogRecord, Recorded,
         group::consumer::{Assigned, ConsumerGroup},
     },
     decider::Decided,
@@ -197,16 +197,13 @@ fn replay(server: &Server, topics: &Topics, id: TopicPartition) -> Result<Record
 /// L7: members have read every partition of the topics that stay to its end, and said so (G5). False if there are none.
 pub(super) fn check_read(swarm: &Swarm, servers: &[Server]) -> Result<bool, (&'static str, String)> {
     let brokers = || servers.iter().filter_map(|server| server.node.as_ref()?.broker());
-    let coordinators = brokers().flat_map(|broker| broker.groups().coordinators().map(|(_, found)| found));
     if swarm.members == 0 {
         return Ok(false);
     }
-    let offsets = coordinators.filter_map(offsets_of).next();
     for topic in (0..swarm.topics).map(topic_name) {
         for partition in 0..swarm.partitions {
             let end = brokers().filter_map(|broker| end_of(broker.topics(), &topic, partition)).max();
-            let read = offsets.and_then(|offsets| offsets.get(&(topic.as_str().into(), partition)));
-            let read = read.map(|value| value.offset);
+            let read = read_to(servers, &topic, partition);
             if end.is_some_and(|end| end > 0 && read != Some(end)) {
                 return Err(("L7", format!("{topic} {partition} is read up to {read:?}, and ends at {end:?}")));
             }
@@ -215,8 +212,12 @@ pub(super) fn check_read(swarm: &Swarm, servers: &[Server]) -> Result<bool, (&'s
     Ok(true)
 }
 
-fn offsets_of(coordinator: &Coordinator) -> Option<&crate::coordinator::Offsets> {
-    coordinator.committed().offsets().get(GROUP)
+/// What the members have committed.
+pub(super) fn read_to(servers: &[Server], topic: &str, partition: PartitionIndex) -> Option<Offset> {
+    let brokers = servers.iter().filter_map(|server| server.node.as_ref()?.broker());
+    let mut coordinators = brokers.flat_map(|broker| broker.groups().coordinators());
+    let offsets = coordinators.find_map(|(_, found)| found.committed().offsets().get(GROUP))?;
+    offsets.get(&(topic.into(), partition)).map(|value| value.offset)
 }
 
 fn end_of(topics: &Topics, topic: &str, partition: PartitionIndex) -> Option<Offset> {

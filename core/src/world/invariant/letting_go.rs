@@ -96,6 +96,10 @@ impl LettingGo {
         *furthest = start.max(*furthest);
     }
 
+    pub fn furthest_start(&self, id: TopicPartition) -> Offset {
+        self.starts.get(&id).copied().unwrap_or(0)
+    }
+
     pub fn on_in_use(&mut self, replica: (u32, TopicPartition), image_end: Offset) {
         let known = self.known.entry(replica).or_default();
         *known = image_end.max(*known);
@@ -112,7 +116,7 @@ impl LettingGo {
     /// `batches`: all that the replica had, the last one first.
     pub fn on_move<'a>(&mut self, moved: &Move<'_>, batches: impl Iterator<Item = &'a Kept>) -> Checked {
         let (id, to) = (moved.id, moved.to);
-        let before = self.starts.get(&id).copied().unwrap_or(0);
+        let before = self.furthest_start(id);
         self.excuse(id, to);
         if to <= before || self.take_request(moved, to) {
             return Ok(());

@@ -121,10 +121,14 @@ impl Invariants {
             self.replication.losses.suspect(id, index_of(server), Evidence::InItsLog);
             self.replication.losses.expose(id);
         }
-        // It leads for want of anybody eligible: a replica that was declared gone and came back counts as one that crashed.
+        // It leads for want of anybody eligible. To a controller a replica that was only killed, or was declared gone and came
+        // back, is one that crashed (KIP-966).
         let replicas = recovering(server, id).filter(|_| is_suspect).into_iter().flat_map(|decided| &decided.replicas);
-        for gone in replicas.filter(|replica| self.quorum.eligibility.is_given_up(id, **replica)) {
-            self.replication.losses.suspect(id, gone.0 as u32 - 1, Evidence::InItsLog);
+        for replica in replicas {
+            let (losses, index) = (&mut self.replication.losses, replica.0 as u32 - 1);
+            if losses.has_ended_uncleanly(id, index) || self.quorum.eligibility.is_given_up(id, *replica) {
+                losses.suspect(id, index, Evidence::InItsLog);
+            }
         }
     }
 

@@ -5,6 +5,7 @@
 //! a partition:  kept ──`min.insync.replicas` suspects at once──▶ exposed ──something is seen to be gone──▶ lost
 //!                 └───────────── an unclean election ──────────────┘
 //! ```
+//! What is exposed is kept again once no replica is suspect and all have everything.
 //! Of what is kept, a loss is a violation. Of what is only exposed, what clients saw is still checked.
 
 use crate::{
@@ -18,7 +19,7 @@ pub(super) struct Losses {
     copies_min: SortedMap<TopicPartition, usize>,
     /// By partition, servers. What counts is what a crash may have taken, not what it really took.
     suspects: SortedMap<(TopicPartition, u32), Evidence>,
-    /// Only their process was ended, or a commit failed. They excuse no loss, but a controller cannot tell them from suspects.
+    /// Only their process was ended, or a commit failed. Alone they excuse no loss, but a controller cannot tell them from suspects.
     unclean: SortedSet<(TopicPartition, u32)>,
     exposed: SortedSet<TopicPartition>,
     lost: SortedSet<TopicPartition>,
@@ -69,9 +70,13 @@ impl Losses {
         self.unclean.insert((id, server));
     }
 
+    pub fn has_ended_uncleanly(&self, id: TopicPartition, server: u32) -> bool {
+        self.unclean.contains(&(id, server))
+    }
+
     /// Whether a replica need not be eligible (KIP-966): it has ended uncleanly, or enough others were in sync `later` than it.
     pub fn may_be_passed_over(&self, id: TopicPartition, server: u32, later: usize) -> bool {
-        let is_unclean = self.is_suspect(id, server) || self.unclean.contains(&(id, server));
+        let is_unclean = self.is_suspect(id, server) || self.has_ended_uncleanly(id, server);
         is_unclean || later >= self.copies_min.get(&id).copied().unwrap_or(1)
     }
 
@@ -84,6 +89,13 @@ impl Losses {
     pub fn clear(&mut self, id: TopicPartition, server: u32) {
         self.suspects.remove(&(id, server));
         self.unclean.remove(&(id, server));
+    }
+
+    /// Every replica is in sync with all that was committed: what might have been lost was not.
+    pub fn on_whole(&mut self, id: TopicPartition) {
+        if !self.lost.contains(&id) && self.suspects.range((id, 0)..=(id, u32::MAX)).next().is_none() {
+            self.exposed.remove(&id);
+        }
     }
 
     /// Where commits are `relaxed`, a loss of power takes some of them, of metadata too, and its broker stays eligible for what
@@ -146,6 +158,18 @@ mod tests {
         assert!(losses.has_lost(|lost| lost == id) && !losses.has_lost(|lost| lost == other));
         losses.on_committed(other, 1);
         assert!(losses.excuse(other));
+    }
+
+    #[test]
+    fn crashes_that_all_have_got_over_excuse_no_later_loss() {
+        let (mut losses, [id, _]) = two();
+        (0..2).for_each(|server| losses.suspect(id, server, InItsLog));
+        let exposed = [0, 1].map(|server| {
+            losses.clear(id, server);
+            losses.on_whole(id);
+            losses.is_exposed(id)
+        });
+        assert_eq!(exposed, [true, false]);
     }
 
     #[test]

@@ -155,6 +155,10 @@ impl ReplicationGhost {
             if in_sync::is_back(servers, id, replica, end) && !is_damaged(server) {
                 self.losses.clear(id, server);
             }
+            let decided = controller.and_then(|image| image.partition(id));
+            if decided.is_some_and(|it| it.replicas.iter().all(|each| in_sync::is_back(servers, id, *each, end))) {
+                self.losses.on_whole(id);
+            }
         }
         for (id, index) in std::mem::take(&mut self.touched).iter() {
             let topics = servers[*index as usize].node.as_ref().and_then(|node| node.topics());

@@ -203,7 +203,7 @@ fn check_readers(history: &History, ends: &Ends) -> Checked {
         transfer.values.iter().map(move |value| (*value, since))
     });
     let asked: SortedMap<(Key, u64), Instant> = asked.collect();
-    for (at, key, value) in history.committed_reads().filter(|(_, key, _)| !history.is_forgotten(*key)) {
+    for (at, key, value) in history.given().filter(|(_, key, _)| !history.is_forgotten(*key)) {
         let is_aborted = ends.get(&(key, value)) == Some(&false);
         if is_aborted || asked.get(&(key, value)).is_some_and(|since| at < *since) {
             let how = if is_aborted { "was aborted" } else { "nobody had asked to commit" };

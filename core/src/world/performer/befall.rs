@@ -149,6 +149,8 @@ impl World {
             found.stopping = Some(down);
             self.schedule.push(self.now + STOP_MAX, Occurrence::Overdue { server, life: found.life });
             self.hand_to_server(server, Input::Call(NodeCall::Stop));
+        } else if found.node.is_none() {
+            self.start_after(server, down);
         }
     }
 
@@ -158,7 +160,7 @@ impl World {
     }
 
     fn take_memory(&mut self, server: u32, left: MemoryLimits, until: Instant) {
-        self.servers[server as usize].memory = Some(left);
+        self.servers[server as usize].memory = Some((left, until));
         self.limit_memory(server);
         self.schedule.push(until, Occurrence::Memory { server });
     }
@@ -173,6 +175,7 @@ impl World {
     }
 
     fn fill_disk(&mut self, server: u32, room: u64, until: Instant) {
+        self.mood(server).full_until = until;
         let disk = &mut self.servers[server as usize].disk;
         disk.set_capacity(Some(disk.used() + room));
         self.schedule.push(until, Occurrence::Room { server });

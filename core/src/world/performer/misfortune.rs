@@ -33,11 +33,16 @@ impl World {
     }
 
     pub(super) fn take_down(&mut self, index: u32, loses_power: bool, down: Duration) {
-        let was_up = self.servers[index as usize].node.is_some();
+        let down = down.max(self.servers[index as usize].stopping.unwrap_or_default());
         self.crash(index, loses_power);
-        if was_up {
-            self.schedule.push(self.now + down, Occurrence::Start { server: index });
-        }
+        self.start_after(index, down);
+    }
+
+    /// Unless something else keeps it down for longer.
+    pub(super) fn start_after(&mut self, index: u32, down: Duration) {
+        let until = &mut self.servers[index as usize].down_until;
+        *until = (self.now + down).max(*until);
+        self.schedule.push(*until, Occurrence::Start { server: index });
     }
 
     /// What memory there is, told to the process.
@@ -94,7 +99,15 @@ impl World {
 
     /// Nothing that was sent is held any longer, and strangers are gone.
     pub(in crate::world) fn heal_network(&mut self) {
-        self.network.heal();
+        let hindered = self.network.heal(self.now);
+        // It was put off when it was sent, as if the fault would last.
+        self.schedule.hasten(self.now, |occurrence| match *occurrence {
+            Occurrence::Dial { .. } => true,
+            Occurrence::Bytes { connection, to_server, .. } | Occurrence::Closed { connection, to_server } => {
+                hindered.contains(&(connection, to_server))
+            }
+            _ => false,
+        });
         // At once: it may be the last thing that happens.
         for connection in self.network.of_dialler(Peer::Stranger) {
             if let Some(link) = self.network.links.get_mut(&connection) {
@@ -116,6 +129,10 @@ impl World {
 
     pub(in crate::world) fn heal_server(&mut self, index: u32) {
         let server = &mut self.servers[index as usize];
+        if server.storage.slow.is_some() {
+            server.commits_until = self.now;
+            self.schedule.hasten(self.now, |it| matches!(it, Occurrence::Storage { server, .. } if *server == index));
+        }
         let is_gone = server.storage.heal();
         server.disk.set_capacity(None);
         server.memory = None;
@@ -126,6 +143,7 @@ impl World {
             self.reopen(index);
         }
         self.limit_memory(index);
+        self.servers[index as usize].down_until = self.now;
         if self.servers[index as usize].node.is_none() {
             self.schedule.push(self.now, Occurrence::Start { server: index });
         }

@@ -141,7 +141,7 @@ impl World {
     /// A host opens it again: the process ends and another one recovers.
     pub(super) fn reopen(&mut self, index: u32) {
         self.crash(index, false);
-        self.schedule.push(self.now + REOPEN_AFTER, Occurrence::Start { server: index });
+        self.start_after(index, REOPEN_AFTER);
     }
 
     /// D3, D4: an append lands elsewhere, or nowhere.

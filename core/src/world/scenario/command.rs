@@ -2,7 +2,7 @@
 //!
 //! ```text
 //! wait 500ms          and `wait until 5s`
-//! heal                whatever is broken is whole again; what is to come comes
+//! heal                faults that last are over; what is to come comes. Clocks stay as set, silent connections silent
 //! start produce …     does not wait for the answer
 //! ```
 //! and faults (`fault.rs`), requests (`request.rs`), what no client would send (`send.rs`), what applications do (`application.rs`), expectations (`expectation.rs`).

@@ -36,7 +36,8 @@
 //! add voter 4, remove voter 2                   O3  an operator asks for that, which takes `raise version` before
 //! break call 1 number=17 as=torn                    one storage call: error, quota, abort, unknown, torn, power, done-power
 //! ```
-//! A process that goes down is down for a second where no time is said; what else needs an end says it.
+//! A process that goes down is down for a second where no time is said; what else needs an end says it. Where two faults of a
+//! kind overlap, a process is down and a path is cut until both are over; of the others the later takes the place of the earlier.
 
 use std::{fmt, time::Duration};
 

@@ -14,12 +14,17 @@ const FOUR: &str = "ottla 1\nbrokers 4\nvoters 3\nreplicas 3\ntopics 1\nwork sen
 
 /// The code that the world ends with, in which such a record is said to have been acknowledged.
 fn ending(script: &str, key: Key) -> Option<&'static str> {
+    ending_after(script, key, |_| {})
+}
+
+fn ending_after(script: &str, key: Key, meanwhile: impl FnOnce(&mut World)) -> Option<&'static str> {
     let text = format!("{FOUR}{script}");
     let mut world = World::new(Scenario::parse(&text).expect("it is a scenario"));
     world.run_until(Instant::from_millis(1_000));
     let operation =
         Operation::Send { key, values: vec![7 << 40], outcome: Outcome::Acknowledged(1 << 20), is_once: true };
     world.history.push(Recorded { visitor: 7, begun: world.now, ended: world.now, operation });
+    meanwhile(&mut world);
     world.run();
     world.violation().map(|violation| violation.code)
 }
@@ -38,6 +43,17 @@ fn a_fault_that_took_nothing_turns_no_check_off() {
     for script in faults {
         assert_eq!(ending(script, KEY), Some("unseen"), "{script}");
     }
+}
+
+#[test]
+fn damage_excuses_only_the_log_that_it_is_in() {
+    let endings = ["stays-0-1", "stays-0-0"].map(|dir| {
+        ending_after("partitions 2\n", KEY, |world| {
+            world.run_until(Instant::from_millis(8_000));
+            (2..4).for_each(|server| _ = world.invariants.on_damaged(server, &format!("{dir}/{:020}.log", 0)));
+        })
+    });
+    assert_eq!(endings, [Some("unseen"), None]);
 }
 
 #[test]

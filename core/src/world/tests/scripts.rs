@@ -4,7 +4,7 @@ use super::told;
 use crate::{
     ids::{BrokerId, TopicPartition},
     time::Instant,
-    world::{Phase, World, scenario::Scenario},
+    world::{Phase, World, scenario::Scenario, server::Server},
 };
 
 fn world(text: &str) -> World {
@@ -33,6 +33,45 @@ fn what_was_asked_through_a_process_that_ends_is_answered() {
 #[test]
 fn a_script_that_does_much_at_once_is_no_machine_that_goes_round() {
     ended(&"start heal\n".repeat(5_100));
+}
+
+#[test]
+fn what_a_cut_held_back_arrives_when_it_is_healed_early() {
+    for path in ["broker-2>broker-3", "broker-3>broker-2", "broker-2<>broker-3"] {
+        ended(&format!(
+            "brokers 3\nvoters 1\nwait 6s\ncreate topic t assignment=2:3; expect ok\nwait 1s\ncut {path} for 5m\n\
+             wait 1s\nproduce t k v acks=1; expect ok\nwait 50s\nheal\nexpect event IsrExpanded within 1500ms"
+        ));
+    }
+}
+
+#[test]
+fn what_was_slow_is_done_when_it_is_healed() {
+    for fault in ["slow disk 1 times=10000", "lag one-in=1 most=5m"] {
+        ended(&format!(
+            "row commit\ncreate topic t\nproduce t k v\n{fault} for 50ms\nstart produce t k v\nwait 100ms\nheal\n\
+             expect event HighWatermarkMoved within 100ms"
+        ));
+    }
+}
+
+#[test]
+fn the_end_of_a_fault_is_not_the_end_of_the_next() {
+    let lasts = |fault: &str, is_felt: fn(&Server) -> bool| {
+        for between in ["wait 1s", "heal", "heal; wait 1s"] {
+            let mut world = world(&format!("at 1s {fault} for 5s; {between}; {fault} for 20s\nat 40s wait 1s"));
+            let felt = [15_000, 30_000].map(|at| {
+                world.run_until(Instant::from_millis(at));
+                is_felt(&world.servers[0])
+            });
+            assert_eq!(felt, [true, false], "{fault}; {between}");
+        }
+    };
+    lasts("kill 1", |server| server.node.is_none());
+    lasts("low memory 1 requests=0 batches=900", |server| server.memory.is_some());
+    ended(
+        "create topic t\nfill disk 1 room=0 for 2s; fill disk 1 room=0 for 20s\nwait 5s\nstart produce t k v\nexpect event LogDirReadOnly within 1s",
+    );
 }
 
 #[test]

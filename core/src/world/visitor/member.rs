@@ -100,6 +100,7 @@ impl Visitor {
                 polled => polled.ok(),
             },
             Some(reader) if reader.stalls_until <= now => {
+                history.has_group_read_more |= reader.config.group == GROUP;
                 reader.note(member.poll(now));
                 None
             }
@@ -116,9 +117,8 @@ impl Visitor {
 
     fn note_read(&self, now: Instant, records: &[ConsumerRecord], history: &mut History) {
         let values = records.iter().filter_map(value_of);
-        if self.reads_committed {
-            values.for_each(|(_, key, value)| history.push_committed_read(now, key, value));
-        } else if self.reads_nearby {
+        values.clone().for_each(|(_, key, value)| history.push_given(now, key, value));
+        if self.reads_nearby && !self.reads_committed {
             let mut polls: SortedMap<Key, Vec<(Offset, u64)>> = SortedMap::new();
             values.for_each(|(offset, key, value)| polls.entry(key).or_default().push((offset, value)));
             for (key, records) in polls {

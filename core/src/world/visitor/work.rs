@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use bytes::{BufMut, Bytes, BytesMut};
 
-use super::{Pending, Visitor, What, topic_name};
+use super::{CHURNED, Pending, Visitor, What, topic_name};
 use crate::{
     client::{
         ClientCall, Question,
@@ -158,7 +158,7 @@ impl Visitor {
 
     /// Topics that come and go: whatever happens to them, nothing else may suffer.
     fn churn(&mut self, swarm: &Swarm, now: Instant) -> Vec<ClientCall> {
-        let topic = format!("churned-{}", self.rng.below(u64::from(swarm.churned)));
+        let topic = format!("{CHURNED}{}", self.rng.below(u64::from(swarm.churned)));
         vec![match self.rng.below(7) {
             0 => self.delete(now, topic),
             // Before anything of the one that goes is gone.

@@ -242,7 +242,22 @@ fn a_topic_made_anew_begins_at_sequence_0() {
     stage.script.kept.insert(0, Default::default());
     stage.script.next(Api::Produce, Reaction::Error(ErrorCode::UnknownTopicId));
     assert_eq!(produce(&mut stage, "two"), kept(0));
-    assert_eq!(stamps(&stage), [(0, 0)]);
+    assert_eq!(stamps(&stage), [(1, 0)]);
+}
+
+#[test]
+fn no_sequence_is_used_twice_after_a_broker_has_told_of_an_earlier_topic() {
+    let mut stage = Stage::new(Script::default());
+    assert_eq!(produce(&mut stage, "one"), kept(0));
+    let right = std::mem::replace(&mut stage.script.topic_id, [9; 16]);
+    stage.script.next(Api::Produce, Reaction::Error(ErrorCode::NotLeaderOrFollower));
+    stage.script.next(Api::Produce, Reaction::Error(ErrorCode::UnknownTopicId));
+    let two = ask(&mut stage, "two");
+    while stage.script.heard_of(Api::Produce).len() < 3 {
+        stage.tick();
+    }
+    stage.script.topic_id = right;
+    assert_eq!(first(stage.until_answered(two)), kept(1));
 }
 
 /// The first is cut off from its controller, the second had none left and gets some.

@@ -69,6 +69,7 @@ pub fn response(script: &mut Script, heard: &Heard, error: i16) -> Bytes {
         Api::DescribeCluster => encoded(&describe_cluster(script, error), version),
         Api::ListOffsets => encoded(&list_offsets(heard, error), version),
         Api::DeleteRecords => encoded(&delete_records(heard, error), version),
+        Api::OffsetForLeaderEpoch => encoded(&offset_for_leader_epoch(error), version),
         Api::InitProducerId => encoded(&init_producer_id(script, heard, error), version),
         Api::FindCoordinator => encoded(&find_coordinator(heard, error), version),
         Api::TxnOffsetCommit => encoded(&txn_offset_commit(heard, error), version),
@@ -236,6 +237,16 @@ fn delete_records(heard: &Heard, error: i16) -> DeleteRecordsResponse {
     let mut topic = delete_records_response::DeleteRecordsTopicResult::default();
     (topic.name, topic.partitions) = (request.topics[0].name.clone(), vec![partition]);
     let mut response = DeleteRecordsResponse::default();
+    response.topics = vec![topic];
+    response
+}
+
+fn offset_for_leader_epoch(error: i16) -> OffsetForLeaderEpochResponse {
+    let mut partition = offset_for_leader_epoch_response::EpochEndOffset::default();
+    partition.error_code = error;
+    let mut topic = offset_for_leader_epoch_response::OffsetForLeaderTopicResult::default();
+    (topic.topic, topic.partitions) = ("t".into(), vec![partition]);
+    let mut response = OffsetForLeaderEpochResponse::default();
     response.topics = vec![topic];
     response
 }

@@ -1,7 +1,7 @@
 /** The sentences of `core/invariants.md`, word for word: what the world checks, and what can go wrong in it. */
 export const codesEn = {
   'invariant.R1':
-    'A record acknowledged with acks=all while the ISR held min.insync.replicas is in the log of every later leader, at its offset and byte for byte, unless more replicas lost their storage or came back from being unregistered since than that setting allows for.',
+    'A record acknowledged with acks=all while the ISR held min.insync.replicas is in the log of every later leader, at its offset and byte for byte, unless more replicas lost their storage or came back from being unregistered since than that setting allows for. Where one that lost some leads because nobody is eligible, those that only ended uncleanly count too.',
   'invariant.R2':
     'Every running member of ISR and ELR in its registered incarnation has everything that was ever readable.',
   'invariant.R3':
@@ -64,7 +64,7 @@ export const codesEn = {
   'invariant.L12': 'A link that works one way only does not keep elections going.',
   'invariant.L3':
     'Every produce is answered, and acks=all succeeds where enough replicas are in sync. Every coordinator gets through its log.',
-  'invariant.L7': 'Groups settle, and every partition is read to its end.',
+  'invariant.L7': 'Groups settle, and every partition is read to its end, with no committed record left out.',
   'invariant.L8': 'The LSO reaches the HW.',
   'invariant.L4': 'Every replica reaches the leader’s end, HW and log start, and joins the ISR.',
   'invariant.L6': 'A reassignment or change of voters is complete or absent everywhere.',

@@ -3,7 +3,7 @@ import type { codesEn } from './codes.en.js';
 
 export const codesZhHans: Record<keyof typeof codesEn, Message> = {
   'invariant.R1':
-    '当 ISR 中至少有 min.insync.replicas 个副本时，以 acks=all 得到确认的消息会出现在此后每一任领导者副本的日志中，位移相同、逐字节一致；除非此后丢失存储或被注销后重新注册的副本超出该设置所能容忍的数量。',
+    '当 ISR 中至少有 min.insync.replicas 个副本时，以 acks=all 得到确认的消息会出现在此后每一任领导者副本的日志中，位移相同、逐字节一致；除非此后丢失存储或被注销后重新注册的副本超出该设置所能容忍的数量。若因没有合格的副本而由丢失过数据的副本担任领导者，则仅仅是非正常退出的副本也计算在内。',
   'invariant.R2': 'ISR 与 ELR 中每个以当前注册身份运行的成员，都拥有曾经可读的全部内容。',
   'invariant.R3':
     '两个副本在各自高水位的较低者之下完全一致；如果它们在某个位移上的领导者纪元相同，那么该位移之前的内容也完全一致。',
@@ -54,7 +54,7 @@ export const codesZhHans: Record<keyof typeof codesEn, Message> = {
   'invariant.Q8': '领导者从不加载快照；快照的 id 是它不含的末端，日志起点大于 0 时两者相等。',
   'invariant.L12': '只有单向能通的链路不会让选举一直进行下去。',
   'invariant.L3': '每个写入请求都得到应答；只要有足够的副本保持同步，acks=all 就会成功。每个协调者都会读完自己的日志。',
-  'invariant.L7': '消费者组趋于稳定，每个分区都被读到末尾。',
+  'invariant.L7': '消费者组趋于稳定，每个分区都被读到末尾，且不遗漏任何已提交的消息。',
   'invariant.L8': 'LSO 会到达高水位。',
   'invariant.L4': '每个副本都追上领导者副本的末尾、高水位和日志起点，并加入 ISR。',
   'invariant.L6': '分区重分配或投票者变更在各处要么已经完成，要么根本没有发生。',
