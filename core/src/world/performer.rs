@@ -48,10 +48,6 @@ impl World {
             Occurrence::Stranger { server, frames } => self.meet_stranger(server, frames),
             Occurrence::Storage { server, life, call, effect } => self.store(server, (life, call), *effect),
             Occurrence::Wake { server } => self.wake(server),
-            Occurrence::Input { server, life, input } if self.servers[server as usize].life == life => {
-                self.catch_up(server, input);
-            }
-            Occurrence::Input { .. } => {}
             Occurrence::Room { server } => {
                 let server = &mut self.servers[server as usize];
                 if self.now >= server.storage.full_until {
@@ -122,13 +118,19 @@ impl World {
 
     pub(super) fn hand_to_server(&mut self, index: u32, input: Input<NodeCall>) {
         let server = &mut self.servers[index as usize];
-        let Some(node) = &mut server.node else { return };
-        if self.now < server.paused_until {
-            if !matches!(input, Input::Tick) {
-                server.waiting.push_back(input);
-            }
-            return;
+        let is_paused = server.node.is_some() && self.now < server.paused_until;
+        match input {
+            Input::Tick if is_paused => {}
+            Input::Tick => self.have_server_take(index, input),
+            // What comes in the very moment that a pause ends overtakes nothing.
+            _ if is_paused || !server.waiting.is_empty() => server.waiting.push_back(input),
+            _ => self.have_server_take(index, input),
         }
+    }
+
+    fn have_server_take(&mut self, index: u32, input: Input<NodeCall>) {
+        let server = &mut self.servers[index as usize];
+        let Some(node) = &mut server.node else { return };
         match &input {
             Input::Bytes { connection, bytes } if !self.network.is_dialler(*connection, Peer::Server(index)) => {
                 self.invariants.on_bytes(index, *connection, bytes, self.now);

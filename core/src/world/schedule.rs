@@ -6,7 +6,7 @@ use bytes::Bytes;
 
 use super::{fault::Fault, network::Peer};
 use crate::{
-    effect::{Address, Effect, Input, NodeAnswer, NodeCall},
+    effect::{Address, Effect, NodeAnswer},
     ids::{ConnectionId, DialId},
     time::Instant,
 };
@@ -90,12 +90,6 @@ pub(super) enum Occurrence {
     Wake {
         server: u32,
     },
-    /// What came during a pause.
-    Input {
-        server: u32,
-        life: u32,
-        input: Input<NodeCall>,
-    },
     /// A disk that was full has room again.
     Room {
         server: u32,
@@ -122,13 +116,22 @@ pub(super) struct Schedule {
 impl Schedule {
     /// What is pushed for one moment happens in the order of pushing.
     pub fn push(&mut self, at: Instant, occurrence: Occurrence) {
+        self.next += 1;
+        self.insert(at, self.next, occurrence);
+    }
+
+    /// Before all that was pushed for that moment.
+    pub fn push_first(&mut self, at: Instant, occurrence: Occurrence) {
+        self.insert(at, 0, occurrence);
+    }
+
+    fn insert(&mut self, at: Instant, number: u64, occurrence: Occurrence) {
         let place = self.free.pop().unwrap_or(self.kept.len() as u32);
         match self.kept.get_mut(place as usize) {
             Some(free) => *free = Some(occurrence),
             None => self.kept.push(Some(occurrence)),
         }
-        self.order.push(Reverse((at, self.next, place)));
-        self.next += 1;
+        self.order.push(Reverse((at, number, place)));
     }
 
     /// What `is_meant` happens `now`, in the order of pushing.

@@ -151,12 +151,16 @@ impl ReplicationGhost {
         let controller = in_sync::controller(servers);
         for joined @ Joined { id, replica, .. } in std::mem::take(&mut self.joined) {
             in_sync::check_joined(servers, joined)?;
-            let (server, end) = (replica.0 as u32 - 1, self.committed.get(&id).map_or(0, |committed| committed.end));
-            if in_sync::is_back(servers, id, replica, end) && !is_damaged(server) {
-                self.losses.clear(id, server);
+            let end = self.committed.get(&id).map_or(0, |committed| committed.end);
+            let server = |replica: &BrokerId| replica.0 as u32 - 1;
+            let is_sound = |each: &BrokerId| in_sync::is_back(servers, id, *each, end) && !is_damaged(server(each));
+            if is_sound(&replica) {
+                self.losses.clear(id, server(&replica));
             }
             let decided = controller.and_then(|image| image.partition(id));
-            if decided.is_some_and(|it| it.replicas.iter().all(|each| in_sync::is_back(servers, id, *each, end))) {
+            if let Some(whole) = decided.filter(|decided| decided.replicas.iter().all(is_sound)) {
+                // Its leader too, which never joins.
+                whole.replicas.iter().for_each(|replica| self.losses.clear(id, server(replica)));
                 self.losses.on_whole(id);
             }
         }

@@ -52,26 +52,28 @@ impl World {
         self.hand_to_server(index, Input::Call(NodeCall::LimitMemory { request_bytes, hot_bytes }));
     }
 
-    /// A pause is over: what came meanwhile is taken, one after the other.
+    /// A pause is over: what came meanwhile is taken, one in a step, before whatever else is due.
     pub(super) fn wake(&mut self, index: u32) {
         let server = &mut self.servers[index as usize];
-        if self.now < server.paused_until {
-            return;
-        }
-        let life = server.life;
-        for input in std::mem::take(&mut server.waiting) {
-            self.schedule.push(self.now, Occurrence::Input { server: index, life, input });
-        }
-    }
-
-    /// Takes what came during a pause, but for bytes that it does not read yet: if their sender is gone since, never.
-    pub(super) fn catch_up(&mut self, index: u32, input: Input<NodeCall>) {
+        let Some(input) = server.waiting.pop_front_if(|_| self.now >= server.paused_until) else { return };
+        self.schedule.push_first(self.now, Occurrence::Wake { server: index });
         match input {
-            Input::Bytes { connection, bytes } if self.servers[index as usize].unread.contains(&connection) => {
-                let link = self.network.links.get_mut(&connection);
-                link.into_iter().for_each(|link| link.to_server.held.push(bytes.clone()));
+            Input::Bytes { connection, bytes } if server.unread.contains(&connection) => {
+                // They wait in the network again, before all that came later: if their sender is gone since, for ever.
+                let mut unread = vec![bytes];
+                server.waiting.retain(|input| match input {
+                    Input::Bytes { connection: of, bytes } if *of == connection => {
+                        unread.push(bytes.clone());
+                        false
+                    }
+                    _ => true,
+                });
+                if let Some(link) = self.network.links.get_mut(&connection) {
+                    unread.append(&mut link.to_server.held);
+                    link.to_server.held = unread;
+                }
             }
-            input => self.hand_to_server(index, input),
+            input => self.have_server_take(index, input),
         }
     }
 
@@ -138,7 +140,9 @@ impl World {
         server.memory = None;
         server.stopping = server.stopping.map(|_| Duration::ZERO);
         server.paused_until = server.paused_until.min(self.now);
-        self.wake(index);
+        if !server.waiting.is_empty() {
+            self.schedule.push_first(self.now, Occurrence::Wake { server: index });
+        }
         if is_gone {
             self.reopen(index);
         }

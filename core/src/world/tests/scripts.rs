@@ -45,6 +45,19 @@ fn what_a_cut_held_back_arrives_when_it_is_healed_early() {
     }
 }
 
+/// The pause is shorter than the client's patience, which would send its records again.
+#[test]
+fn what_came_during_a_pause_is_overtaken_by_nothing() {
+    for fault in ["cut", "clog"] {
+        for end in ["at 2800ms heal", "at 2800ms wait 1s"] {
+            ended(&format!(
+                "create topic t\nproduce t k a acks=1\nat 2s pause 1 for 1s; start produce t k b acks=1\n\
+                 at 2500ms {fault} visitor-1>broker-1 for 500ms; produce t k c acks=1; expect offset 2\n{end}"
+            ));
+        }
+    }
+}
+
 #[test]
 fn what_was_slow_is_done_when_it_is_healed() {
     for fault in ["slow disk 1 times=10000", "lag one-in=1 most=5m"] {
