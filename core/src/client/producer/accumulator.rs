@@ -14,7 +14,7 @@ use super::{
 use crate::{
     client::{ClientOptions, metadata::Leaders, turn::Turn},
     config::{batch::Compression, producer::Acks},
-    ids::{LeaderEpoch, PartitionIndex, TopicId},
+    ids::{LeaderEpoch, PartitionIndex},
     sorted::SortedMap,
     time::Instant,
 };
@@ -193,14 +193,6 @@ impl Queue {
     /// Those that were sent once at least. No other is under way or has a sequence.
     fn tried(&self) -> impl Iterator<Item = &ProducerBatch> {
         self.batches.iter().take_while(|batch| batch.attempts > 0)
-    }
-
-    /// A topic made anew under its name has never seen what was sent to the other.
-    pub fn aim_at(&mut self, topic: TopicId) {
-        let tried = self.batches.iter_mut().take_while(|batch| batch.attempts > 0);
-        for batch in tried.filter(|batch| !batch.is_under_way) {
-            batch.stamp = batch.stamp.filter(|(_, sent_to)| *sent_to == topic);
-        }
     }
 
     /// Whether the next record begins a batch.

@@ -4,7 +4,6 @@ use super::{Settings, serializer::Serialized, unanswered::Ticket};
 use crate::{
     client::ClientError,
     config::batch::Compression,
-    ids::TopicId,
     record::{Batch, BatchBuilder, HEADER_BYTES, ProducerStamp},
     time::Instant,
 };
@@ -43,8 +42,8 @@ pub(super) struct ProducerBatch {
     pub is_under_way: bool,
     /// A copy of it was never answered, and may still come to the broker.
     pub may_arrive: bool,
-    /// Under which it was sent, and to which topic.
-    pub stamp: Option<(ProducerStamp, TopicId)>,
+    /// Under which it was sent.
+    pub stamp: Option<ProducerStamp>,
     /// With a stamp: how many batches of its partition were given one before it, in that epoch.
     pub stamped_after: u64,
     /// What kept it from being answered last.
@@ -122,15 +121,15 @@ impl ProducerBatch {
         let Contents::Open(builder) = &mut self.contents else { return None };
         let builder = std::mem::replace(&mut **builder, BatchBuilder::new(Compression::None));
         let records = builder.size() - HEADER_BYTES;
-        let batch = builder.finish(self.stamp.map(|(stamp, _)| stamp));
+        let batch = builder.finish(self.stamp);
         let ratio = (batch.size() - HEADER_BYTES) as f32 / records as f32;
         self.contents = Contents::Closed(batch);
         Some(ratio)
     }
 
     /// Says who sends it, and as which of his to this topic.
-    pub fn stamp(&mut self, stamp: ProducerStamp, topic: TopicId) {
-        self.stamp = Some((stamp, topic));
+    pub fn stamp(&mut self, stamp: ProducerStamp) {
+        self.stamp = Some(stamp);
         if let Contents::Closed(batch) = &mut self.contents {
             batch.set_producer(stamp);
         }
@@ -158,9 +157,9 @@ impl ProducerBatch {
             builder.append(record.timestamp, record.key.as_deref(), record.value.as_deref(), &record.headers);
         }
         let [first, second] = builders.map(|builder| Contents::Open(Box::new(builder)));
-        let second_stamp = self.stamp.map(|(stamp, topic)| {
+        let second_stamp = self.stamp.map(|stamp| {
             let base_sequence = following(stamp.base_sequence, first_count as u32);
-            (ProducerStamp { base_sequence, ..stamp }, topic)
+            ProducerStamp { base_sequence, ..stamp }
         });
         let (first_tickets, second_tickets) = self.tickets.split_at(first_count);
         let half = |number, contents, tickets: &[_], stamp, reserved_bytes| Self {

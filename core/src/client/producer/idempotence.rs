@@ -16,8 +16,8 @@
 //!   batch is fenced. What is stamped behind a batch that waits for that epoch goes to no leader that may not know the producer.
 //! - A batch that is refused for its sequence while a copy of it is still unaccounted for is given up: sent again in the next epoch
 //!   it would be there twice if that copy came first.
-//! - Another topic id under the same name breaks them too: a broker that is behind may have told it, and back at the right topic
-//!   a batch with sequence 0 would be taken for a copy of the first.
+//! - Sequences go by a topic's name, not by its id: another id may be an earlier one, told by a broker that is behind. Back at the
+//!   right topic a batch with another stamp would be there twice, or be taken for a copy of the first.
 //! - When epochs run out, another producer id is asked for.
 //!
 //! Differs from the Java client: it does not wait for a leader's first answer, and loses a batch that was overtaken then
@@ -56,8 +56,10 @@ pub(super) struct Identity {
 /// How far the sequences of a partition are.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Sequences {
-    /// Under whom and to which topic `next` counts.
-    counted: Option<(Identity, TopicId)>,
+    /// Under whom `next` counts.
+    counted: Option<Identity>,
+    /// Whose leader `known_to` is.
+    topic: TopicId,
     next: Sequence,
     /// Batches before `next`.
     stamped: u64,
@@ -68,9 +70,16 @@ pub(super) struct Sequences {
 }
 
 impl Sequences {
+    /// A topic made anew under its name counts its leaders anew, and has never seen the producer.
+    pub fn aim_at(&mut self, topic: TopicId) {
+        if self.topic != topic {
+            (self.topic, self.known_to) = (topic, None);
+        }
+    }
+
     /// The answer to a batch that was given up may come when another producer id counts, or for a topic that is no more.
     pub fn on_kept(&mut self, sent: &SentBatch) {
-        if self.counted.is_some_and(|(identity, topic)| (Some(identity.id), topic) == (sent.producer, sent.topic_id)) {
+        if self.counted.is_some_and(|identity| (Some(identity.id), self.topic) == (sent.producer, sent.topic_id)) {
             self.known_to = Some(sent.leader_epoch);
         }
     }
@@ -106,10 +115,7 @@ impl Idempotence {
             self.is_wanted = true;
             return self.refused.clone().map_or(Ok(false), Err);
         };
-        let topic = place.topic_id;
-        let counted = sequences.counted.filter(|(under, _)| *under == identity);
-        let is_counted = counted.is_some();
-        sequences.is_broken |= counted.is_some_and(|(_, to)| to != topic);
+        let is_counted = sequences.counted == Some(identity);
         if is_transactional && is_counted && sequences.is_broken {
             // The next epoch comes with the transaction's end.
             return Err(ErrorCode::TransactionAbortable.into());
@@ -124,9 +130,9 @@ impl Idempotence {
                 return Ok(false);
             };
             let next = if identity.epoch == 0 { first } else { 0 };
-            let is_same = sequences.counted.is_some_and(|(before, to)| (before.id, to) == (identity.id, topic));
-            let known_to = sequences.known_to.filter(|_| is_same);
-            *sequences = Sequences { counted: Some((identity, topic)), next, stamped: 0, is_broken: false, known_to };
+            let is_same = sequences.counted.is_some_and(|before| before.id == identity.id);
+            let (topic, known_to) = (sequences.topic, sequences.known_to.filter(|_| is_same));
+            *sequences = Sequences { counted: Some(identity), topic, next, stamped: 0, is_broken: false, known_to };
         }
         let oldest = batches.iter().take(index).find(|batch| batch.stamp.is_some());
         let is_known = sequences.known_to == Some(place.leader_epoch);
@@ -134,11 +140,11 @@ impl Idempotence {
         if oldest.is_some_and(|oldest| sequences.stamped >= oldest.stamped_after + u64::from(under_way_max)) {
             return Ok(false);
         }
-        let Some((Identity { id, epoch }, _)) = sequences.counted else { return Ok(false) };
+        let Some(Identity { id, epoch }) = sequences.counted else { return Ok(false) };
         let batch = &mut batches[index];
         let stamp =
             ProducerStamp { producer_id: id, producer_epoch: epoch, base_sequence: sequences.next, is_transactional };
-        batch.stamp(stamp, topic);
+        batch.stamp(stamp);
         batch.stamped_after = sequences.stamped;
         sequences.stamped += 1;
         sequences.next = following(sequences.next, batch.tickets.len() as u32);

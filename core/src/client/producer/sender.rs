@@ -122,8 +122,8 @@ impl Producer {
                         continue;
                     }
                 };
-                queue.aim_at(place.topic_id);
-                let (Some(index), Some(address)) = (queue.next(), place.address.clone()) else { continue };
+                queue.sequences.aim_at(place.topic_id);
+                let Some(address) = place.address.clone() else { continue };
                 let number = queue.batches[index].number;
                 all.push(Next { address, place, topic: topic.clone(), partition, number, is_ready });
             }
@@ -144,7 +144,7 @@ impl Producer {
         let (mut sent, mut topics) = (Vec::new(), Vec::new());
         for next in next {
             let Some(batch) = self.admit(turn, next, &mut load) else { continue };
-            let (producer, mut records) = (batch.stamp.map(|(stamp, _)| stamp.producer_id), Frame::default());
+            let (producer, mut records) = (batch.stamp.map(|stamp| stamp.producer_id), Frame::default());
             batch.sealed().iter().for_each(|batch| batch.push_to(&mut records));
             push(&mut topics, next, records);
             let Next { topic, partition, number, place, .. } = next;

@@ -235,29 +235,35 @@ fn a_producer_id_that_is_refused_is_said() {
 }
 
 #[test]
-fn a_topic_made_anew_begins_at_sequence_0() {
-    let mut stage = Stage::new(Script::default());
-    assert_eq!(produce(&mut stage, "one"), kept(0));
-    stage.script.topic_id = [9; 16];
-    stage.script.kept.insert(0, Default::default());
-    stage.script.next(Api::Produce, Reaction::Error(ErrorCode::UnknownTopicId));
-    assert_eq!(produce(&mut stage, "two"), kept(0));
-    assert_eq!(stamps(&stage), [(1, 0)]);
+fn sequences_go_on_in_a_topic_made_anew_unless_its_leader_wants_0() {
+    for (refusal, stamp) in [(None, (0, 1)), (Some(ErrorCode::OutOfOrderSequenceNumber), (1, 0))] {
+        let mut stage = Stage::new(Script::default());
+        assert_eq!(produce(&mut stage, "one"), kept(0));
+        stage.script.topic_id = [9; 16];
+        stage.script.kept.insert(0, Default::default());
+        for error in [ErrorCode::UnknownTopicId].into_iter().chain(refusal) {
+            stage.script.next(Api::Produce, Reaction::Error(error));
+        }
+        assert_eq!(produce(&mut stage, "two"), kept(0));
+        assert_eq!(stamps(&stage), [stamp]);
+    }
 }
 
 #[test]
-fn no_sequence_is_used_twice_after_a_broker_has_told_of_an_earlier_topic() {
-    let mut stage = Stage::new(Script::default());
-    assert_eq!(produce(&mut stage, "one"), kept(0));
-    let right = std::mem::replace(&mut stage.script.topic_id, [9; 16]);
-    stage.script.next(Api::Produce, Reaction::Error(ErrorCode::NotLeaderOrFollower));
-    stage.script.next(Api::Produce, Reaction::Error(ErrorCode::UnknownTopicId));
-    let two = ask(&mut stage, "two");
-    while stage.script.heard_of(Api::Produce).len() < 3 {
-        stage.tick();
+fn a_record_is_kept_once_though_a_broker_has_told_of_an_earlier_topic() {
+    for at_first in [Reaction::Error(ErrorCode::NotLeaderOrFollower), Reaction::CloseAfter] {
+        let mut stage = Stage::new(Script::default());
+        assert_eq!(produce(&mut stage, "one"), kept(0));
+        let right = std::mem::replace(&mut stage.script.topic_id, [9; 16]);
+        stage.script.next(Api::Produce, at_first);
+        stage.script.next(Api::Produce, Reaction::Error(ErrorCode::UnknownTopicId));
+        let two = ask(&mut stage, "two");
+        while stage.script.heard_of(Api::Produce).len() < 3 {
+            stage.tick();
+        }
+        stage.script.topic_id = right;
+        assert_eq!(first(stage.until_answered(two)), kept(1));
     }
-    stage.script.topic_id = right;
-    assert_eq!(first(stage.until_answered(two)), kept(1));
 }
 
 /// The first is cut off from its controller, the second had none left and gets some.
