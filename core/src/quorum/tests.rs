@@ -345,3 +345,16 @@ fn who_resigns_names_the_furthest_first() {
     });
     assert_eq!(told.collect::<Vec<_>>(), [[key(3), key(2)]; 2]);
 }
+
+/// Q8. It would offer records that its log has let go of.
+#[test]
+fn the_log_begins_at_a_snapshot_though_the_high_watermark_is_not_known_again_yet() {
+    let (mut rng, mut acts, mut log) = (Rng::new(1), Vec::new(), LogFacts::default());
+    let mut scene = Scene { now: Instant(0), rng: &mut rng, acts: &mut acts };
+    log.append(2, 9);
+    let (voters, found) = (Voters::new([key(1), key(2), key(3)]), (ElectionState::default(), log));
+    let mut quorum = Quorum::open(QuorumOptions::default(), key(1), voters, found, &mut scene);
+    let snapshot = LogPosition { epoch: 2, offset: 5 };
+    quorum.on_log_start(snapshot);
+    assert_eq!((quorum.high_watermark(), quorum.log.first()), (0, snapshot));
+}

@@ -117,8 +117,10 @@ describe.each(BROWSERS)('in %s', (_, start) => {
 
   test('the second half of a double click neither forks nor closes', async () => {
     const second = `return root.querySelector(of).dispatchEvent(new MouseEvent('click', { detail: 2, cancelable: true }))`;
+    const branches = () => tab.look(`return root.querySelectorAll('[data-branch]').length`);
+    const before = await branches();
     for (const button of ['#fork', '[data-branch="1"] button:last-child'])
-      expect(await tab.look(second, button)).toBe(false);
+      expect([await tab.look(second, button), await branches()]).toEqual([false, before]);
   });
 
   test('a lesson asks before they are open', async () => {
