@@ -297,7 +297,7 @@ impl Consumer {
             (_, Reply::ConsumerGroupHeartbeat(told)) => self.on_told(now, told),
             (Errand::Committed, Reply::OffsetFetch(offsets)) => self.on_committed(now, &offsets),
             (_, Reply::OffsetCommit) => self.on_commit_kept(),
-            (Errand::Start(lease), Reply::ListOffsets(found)) => self.on_start(lease, found),
+            (Errand::Start(lease), Reply::ListOffsets(found)) => return self.on_start(lease, found),
             (Errand::Validate(lease), Reply::OffsetForLeaderEpoch(end)) => self.on_validated(lease, end),
             (Errand::Fetch(broker), Reply::SessionFetch(fetched)) => return self.on_fetched(now, broker, fetched),
             _ => {}

@@ -11,7 +11,7 @@ use ottla_core::{
         },
         question::{GroupMember, PartitionOffset},
     },
-    ids::{Offset, PartitionIndex},
+    ids::{LeaderEpoch, Offset, PartitionIndex},
 };
 use ottla_js::{
     error::Refusal,
@@ -38,7 +38,7 @@ enum JsAsked {
     Pattern { regex: String },
     Assign { partitions: Vec<JsPartition> },
     Poll { within_ms: u32 },
-    Seek { partitions: Vec<JsPartition>, to: JsSeekTo },
+    Seek { partitions: Vec<JsPartition>, to: JsSeekTo, leader_epoch: Option<LeaderEpoch> },
     Pause { partitions: Vec<JsPartition> },
     Resume { partitions: Vec<JsPartition> },
     Assignment {},
@@ -70,6 +70,8 @@ struct JsOffset {
     offset: Offset,
     #[serde(default)]
     metadata: String,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    leader_epoch: Option<LeaderEpoch>,
 }
 
 #[derive(Serialize, Deserialize)]
@@ -99,9 +101,9 @@ pub fn asked(what: JsValue) -> Result<Asked, Refusal> {
         JsAsked::Pattern { regex } => Asked::Subscribe(Subscription::Pattern(regex)),
         JsAsked::Assign { partitions } => Asked::Assign(all(partitions)),
         JsAsked::Poll { within_ms } => Asked::Poll { within: millis(within_ms) },
-        JsAsked::Seek { partitions, to } => {
+        JsAsked::Seek { partitions, to, leader_epoch: epoch } => {
             let to = match to {
-                JsSeekTo::Offset(offset) => SeekTo::Offset(offset),
+                JsSeekTo::Offset(offset) => SeekTo::Position(Position { offset, epoch }),
                 JsSeekTo::Beginning => SeekTo::Beginning,
                 JsSeekTo::End => SeekTo::End,
             };
@@ -136,8 +138,8 @@ impl From<&NamedPartition> for JsPartition {
 
 impl From<JsOffset> for PartitionOffset {
     fn from(offset: JsOffset) -> Self {
-        let JsOffset { topic, partition, offset, metadata } = offset;
-        Self { metadata, ..Self::new(topic, partition, offset) }
+        let JsOffset { topic, partition, offset, metadata, leader_epoch } = offset;
+        Self { metadata, leader_epoch, ..Self::new(topic, partition, offset) }
     }
 }
 
@@ -158,11 +160,14 @@ struct JsConsumerRecord {
 }
 
 #[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
 struct JsAssigned {
     topic: String,
     partition: PartitionIndex,
     position: Option<Offset>,
     lag: Option<u64>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    leader_epoch: Option<LeaderEpoch>,
 }
 
 pub fn told(reply: ConsumerReply) -> JsValue {
@@ -172,8 +177,9 @@ pub fn told(reply: ConsumerReply) -> JsValue {
         ConsumerReply::Position(Position { offset, .. }) => js_sys::BigInt::from(offset).into(),
         ConsumerReply::Assignment(all) => {
             let assigned = |(of, position, lag): (NamedPartition, Option<Position>, _)| {
+                let leader_epoch = position.and_then(|position| position.epoch);
                 let position = position.map(|position| position.offset);
-                JsAssigned { topic: of.topic.to_string(), partition: of.partition, position, lag }
+                JsAssigned { topic: of.topic.to_string(), partition: of.partition, position, lag, leader_epoch }
             };
             to_js(&all.into_iter().map(assigned).collect::<Vec<_>>())
         }
@@ -185,8 +191,8 @@ pub fn told(reply: ConsumerReply) -> JsValue {
         }),
         ConsumerReply::Committed(offsets) => {
             let offset = |offset: PartitionOffset| {
-                let PartitionOffset { topic, partition, offset, metadata, .. } = offset;
-                JsOffset { topic, partition, offset, metadata }
+                let PartitionOffset { topic, partition, offset, metadata, leader_epoch, .. } = offset;
+                JsOffset { topic, partition, offset, metadata, leader_epoch }
             };
             to_js(&offsets.into_iter().map(offset).collect::<Vec<_>>())
         }
@@ -201,10 +207,10 @@ fn js_polled(polled: Polled) -> JsPolled {
     let all = |partitions: Vec<NamedPartition>| partitions.iter().map(JsPartition::from).collect();
     match polled {
         Polled::Records(records) => {
-            let record = |ConsumerRecord { topic, partition, record, .. }: ConsumerRecord| JsConsumerRecord {
+            let record = |ConsumerRecord { topic, partition, record, leader_epoch }: ConsumerRecord| JsConsumerRecord {
                 topic: topic.to_string(),
                 partition,
-                message: js_record(&record),
+                message: js_record(&record, leader_epoch),
             };
             JsPolled::Records(records.into_iter().map(record).collect())
         }

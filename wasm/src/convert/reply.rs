@@ -95,6 +95,9 @@ pub(super) struct JsRecord {
     #[serde(with = "serde_wasm_bindgen::preserve")]
     value: JsValue,
     headers: Vec<(String, Preserved)>,
+    /// Of one that comes without its batch.
+    #[serde(rename = "leaderEpoch", skip_serializing_if = "Option::is_none")]
+    leader_epoch: Option<i32>,
 }
 
 #[derive(Serialize)]
@@ -115,7 +118,7 @@ impl JsBatch {
                 let size = BatchBuilder::size_max(record.key.as_deref(), record.value.as_deref(), &record.headers);
                 *unpacked = unpacked.saturating_add(size + record.headers.len() * HEADER_WEIGHT);
             }
-            Ok(js_record(&record))
+            Ok(js_record(&record, None))
         });
         Ok(Self {
             base_offset: header.base_offset,
@@ -139,7 +142,7 @@ impl JsBatch {
     }
 }
 
-pub(super) fn js_record(record: &Record) -> JsRecord {
+pub(super) fn js_record(record: &Record, leader_epoch: Option<i32>) -> JsRecord {
     let header = |header: &ottla_core::record::Header| {
         let value = Preserved(bytes_or_null(header.value.as_deref()));
         (String::from_utf8_lossy(&header.key).into_owned(), value)
@@ -150,6 +153,7 @@ pub(super) fn js_record(record: &Record) -> JsRecord {
         key: bytes_or_null(record.key.as_deref()),
         value: bytes_or_null(record.value.as_deref()),
         headers: record.headers.iter().map(header).collect(),
+        leader_epoch,
     }
 }
 

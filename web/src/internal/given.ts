@@ -15,18 +15,23 @@ export function invalid(why: string): OttlaError {
   return new OttlaError('INVALID_REQUEST', why, { kafkaCode: 42 });
 }
 
-/** `what`: as a sentence would call it. `idle`: a name that may be there and means nothing. */
-export function checkNames<T extends object>(what: string, given: T, names: NoInfer<Names<T>>, idle?: string): void {
+/** `what`: as a sentence would call it. `idle`: names that may be there and mean nothing. */
+export function checkNames<T extends object>(
+  what: string,
+  given: T,
+  names: NoInfer<Names<T>>,
+  idle: string[] = [],
+): void {
   const wrong = (why: string) => invalid(`${what}: ${why} { ${Object.keys(names).join(', ')} }`);
   if (Object.prototype.toString.call(given) !== '[object Object]') throw wrong('expected an object,');
   for (const name of Object.keys(given))
-    if (!Object.hasOwn(names, name) && name !== idle) throw wrong(`'${name}' is none of`);
+    if (!Object.hasOwn(names, name) && !idle.includes(name)) throw wrong(`'${name}' is none of`);
 }
 
 /** One that was read can be sent on as it is. */
 export function checkRecords<T extends NewRecord>(records: T[], names: NoInfer<Names<T>>): void {
   if (!Array.isArray(records)) throw invalid('records come in an array');
-  for (const record of records) checkNames('a record', record, names, 'offset');
+  for (const record of records) checkNames('a record', record, names, ['offset', 'leaderEpoch']);
 }
 
 /** Whether a count that a request has room for is a good one is the broker's to say. */

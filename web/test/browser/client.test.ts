@@ -166,6 +166,26 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
     expect(found).toEqual({ had, committed: committed === undefined ? [] : [committed] });
   });
 
+  test('a message says which leader wrote it, and a commit keeps that', async () => {
+    const found = await tab.look(`${OPEN}
+      await producer.send({ topic: 't', messages: ['a', 'b'].map(value => ({ value, partition: 0 })) });
+      const config = { 'enable.auto.commit': 'false', 'auto.offset.reset': 'earliest' };
+      const consumer = kafka.consumer({ groupId: 'g', config });
+      const partitions = [{ topic: 't', partition: 0 }];
+      await consumer.assign(partitions);
+      const messages = consumer.messages();
+      const epochs = [(await messages.next()).value.message.leaderEpoch];
+      // In the middle of a poll, and once the rest of it is given back.
+      for (const _ of [1, 2]) {
+        await consumer.commitOffsets();
+        epochs.push((await admin.fetchOffsets({ groupId: 'g', partitions }))[0].leaderEpoch);
+        await messages.return();
+      }
+      await cluster.stop();
+      return epochs;`);
+    expect(found).toEqual([0, 0, 0]);
+  });
+
   test('a loop that seeks and breaks off goes on where it has sought', async () => {
     const found = await tab.look(`${OPEN}
       await producer.send({ topic: 't', messages: ['a', 'b', 'c'].map(value => ({ value, partition: 0 })) });

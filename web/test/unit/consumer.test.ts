@@ -5,8 +5,12 @@ import { Consumer, type Received } from '../../src/public/client/consumer.js';
 /** A consumer whose engine gives these messages, poll by poll, then nothing, and what it was asked. Each 100 are a partition. */
 function consumerOf(...polls: bigint[][]) {
   const asked: object[] = [];
-  const held = { topic: 't', partition: 0, position: 99n, lag: 0n };
-  const received = (offset: bigint) => ({ topic: 't', partition: Number(offset / 100n), message: { offset } });
+  const held = { topic: 't', partition: 0, position: 99n, lag: 0n, leaderEpoch: 4 };
+  const received = (offset: bigint) => ({
+    topic: 't',
+    partition: Number(offset / 100n),
+    message: { offset, leaderEpoch: 3 },
+  });
   const answer = async (what: object) => {
     asked.push(what);
     if ('poll' in what) return { records: polls.shift()?.map(received) ?? [] };
@@ -20,7 +24,7 @@ function consumerOf(...polls: bigint[][]) {
 }
 
 const seeks = (asked: object[]) => asked.flatMap(what => ('seek' in what ? [what.seek] : []));
-const seekTo = (offset: bigint) => ({ partitions: [{ topic: 't', partition: 0 }], to: { offset } });
+const seekTo = (offset: bigint) => ({ partitions: [{ topic: 't', partition: 0 }], to: { offset }, leaderEpoch: 3 });
 
 test('an expression stands for the topics that match it, whoever does the matching', async () => {
   const { asked, consumer } = consumerOf([]);
@@ -40,6 +44,23 @@ test('what a run was not done with when it stopped is read again', async () => {
   await consumer.stopped;
   expect(had).toEqual([5n, 6n]);
   expect(seeks(asked)).toEqual([seekTo(7n)]);
+});
+
+test('a run can begin as soon as the last one has stopped', async () => {
+  const { consumer } = consumerOf([5n], [6n]);
+  const eachMessage = vi.fn(() => void consumer.stop());
+  for (const times of [1, 2]) {
+    await consumer.run({ eachMessage });
+    await consumer.stopped;
+    expect(eachMessage).toHaveBeenCalledTimes(times);
+  }
+});
+
+test('a commit in the middle of a poll says which leader was read there', async () => {
+  const { asked, consumer } = consumerOf([5n, 6n]);
+  await consumer.messages().next();
+  await consumer.commitOffsets();
+  expect(asked.at(-1)).toEqual({ commit: { offsets: [{ topic: 't', partition: 0, offset: 6n, leaderEpoch: 3 }] } });
 });
 
 test('what a message was refused with ends the run, and the message comes again', async () => {

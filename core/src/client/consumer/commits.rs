@@ -21,6 +21,8 @@ struct Commit {
     are_named: bool,
     /// It is tried again until then.
     until: Instant,
+    /// Its member has lost its place since it was sent.
+    is_outdated: bool,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -88,7 +90,16 @@ impl Consumer {
                 id => id.unwrap_or(TopicId::ZERO),
             };
         }
-        self.commits.queue.push_back(Commit { call, offsets, are_named, until: now + self.options.api_timeout });
+        let until = now + self.options.api_timeout;
+        self.commits.queue.push_back(Commit { call, offsets, are_named, until, is_outdated: false });
+    }
+
+    /// Sent in the member's next epoch they would be taken, over what others have committed meanwhile.
+    pub(super) fn give_up_commits(&mut self) {
+        self.commits.under_way.iter_mut().for_each(|commit| commit.is_outdated = true);
+        while let Some(commit) = self.commits.queue.pop_front() {
+            self.answer_commit(commit.call, Err(ErrorCode::UnknownMemberId.into()));
+        }
     }
 
     /// Everything, or `offsets`. Answered once it is kept.
@@ -172,7 +183,7 @@ impl Consumer {
         if is_stale || matches!(why.code(), Some(ErrorCode::IllegalGeneration | ErrorCode::UnknownMemberId)) {
             self.membership.beat_at = now;
         }
-        match is_stale || self.is_of_coordinator(&why) {
+        match (is_stale || self.is_of_coordinator(&why)) && !failed.is_outdated {
             true => self.commits.queue.push_front(failed),
             false => self.answer_commit(failed.call, Err(why)),
         }

@@ -208,6 +208,11 @@ impl Consumer {
 
     /// Others may read what it had, and it joins anew.
     pub(super) fn lose_all(&mut self) {
+        self.let_go_of_all();
+        self.give_up_commits();
+    }
+
+    pub(super) fn let_go_of_all(&mut self) {
         self.membership.target = Target::default();
         // The application has heard the last of those.
         if std::mem::take(&mut self.rebalance) == Rebalance::Told {

@@ -1,6 +1,6 @@
 //! One partition that is read, and where.
 
-use std::sync::Arc;
+use std::{sync::Arc, time::Duration};
 
 use super::{buffer::Buffer, errand::Lease};
 use crate::{client::ClientError, config::consumer::OffsetReset, ids::*, time::Instant};
@@ -39,6 +39,9 @@ pub(super) enum Place {
     Committed,
     /// Where the policy says: its leader is to be asked.
     Reset(OffsetReset),
+    /// At the first record that is no older, or else at that end. The end is asked for first: what is written between the two
+    /// questions would lie before it.
+    Within(Duration, Offset),
     At(Position),
     /// There, if the new leader has what was read before.
     Unsure(Position),
@@ -90,7 +93,7 @@ impl Partition {
     pub fn position(&self) -> Option<Position> {
         match self.place {
             Place::At(position) | Place::Unsure(position) => Some(position),
-            Place::Committed | Place::Reset(_) => None,
+            Place::Committed | Place::Reset(_) | Place::Within(..) => None,
         }
     }
 

@@ -1,8 +1,6 @@
 //! Where each partition is read: from where the group was, else from where the policy says, and not past what a new leader
 //! has (KIP-320).
 
-use std::time::Duration;
-
 use super::{
     Consumer, ConsumerError,
     errand::{Errand, Lease},
@@ -33,7 +31,7 @@ impl Consumer {
             found.map(|(of, partition)| (of.clone(), partition.lease, partition.place)).collect::<Vec<_>>()
         };
         let unknown = named(&|partition| partition.place == Place::Committed);
-        let elsewhere = named(&|partition| matches!(partition.place, Place::Reset(_) | Place::Unsure(_)));
+        let elsewhere = named(&|partition| !matches!(partition.place, Place::Committed | Place::At(_)));
         if let Some(coordinator) = self.membership.coordinator
             && !unknown.is_empty()
             && self.errands.may_begin(Errand::Committed, now.monotonic)
@@ -45,31 +43,24 @@ impl Consumer {
         }
         for (of, lease, place) in elsewhere {
             let (topic, partition) = (of.topic.to_string(), of.partition);
-            match place {
-                Place::Reset(reset) => {
-                    if let Some(at) = self.offset_at(now.wall, reset) {
-                        let question = Question::ListOffsets { topic, partition, at };
-                        self.ask(now.monotonic, questions, Errand::Start(lease), question);
-                    }
-                }
-                Place::Unsure(Position { epoch: Some(epoch), .. }) => {
-                    let leader_epoch = self.topics.leader(&of).map_or(-1, |(_, epoch)| epoch);
-                    let question = Question::OffsetForLeaderEpoch { topic, partition, epoch, leader_epoch };
-                    self.ask(now.monotonic, questions, Errand::Validate(lease), question);
-                }
-                _ => {}
+            if let Some(at) = self.offset_at(now.wall, place) {
+                let question = Question::ListOffsets { topic, partition, at };
+                self.ask(now.monotonic, questions, Errand::Start(lease), question);
+            } else if let Place::Unsure(Position { epoch: Some(epoch), .. }) = place {
+                let leader_epoch = self.topics.leader(&of).map_or(-1, |(_, epoch)| epoch);
+                let question = Question::OffsetForLeaderEpoch { topic, partition, epoch, leader_epoch };
+                self.ask(now.monotonic, questions, Errand::Validate(lease), question);
             }
         }
     }
 
-    /// `None`: nowhere, before the application says so.
-    fn offset_at(&self, wall: Timestamp, reset: OffsetReset) -> Option<OffsetAt> {
-        let since = |ago: Duration| Timestamp((wall.0 - time::long_millis(ago)).max(0));
-        match reset {
-            OffsetReset::Earliest => Some(OffsetAt::Earliest),
-            OffsetReset::Latest => Some(self.latest()),
-            OffsetReset::ByDuration(ago) => Some(OffsetAt::Time(since(ago))),
-            OffsetReset::None => None,
+    /// `None`: its leader is not who knows.
+    fn offset_at(&self, wall: Timestamp, place: Place) -> Option<OffsetAt> {
+        match place {
+            Place::Reset(OffsetReset::Earliest) => Some(OffsetAt::Earliest),
+            Place::Reset(OffsetReset::Latest | OffsetReset::ByDuration(_)) => Some(self.latest()),
+            Place::Within(ago, _) => Some(OffsetAt::Time(Timestamp((wall.0 - time::long_millis(ago)).max(0)))),
+            _ => None,
         }
     }
 
@@ -98,14 +89,16 @@ impl Consumer {
         }
     }
 
-    pub(super) fn on_start(&mut self, lease: Lease, found: Option<FoundOffset>) {
-        let latest = OffsetReset::Latest;
-        if let Some((_, partition)) = self.leased(lease)
-            && let Place::Reset(_) = partition.place
-        {
-            // No record is so late: what comes next is.
-            partition.move_to(found.map_or(Place::Reset(latest), |found| Place::At(Position::at(found.offset))));
-        }
+    /// Whether it was told what it asked for.
+    pub(super) fn on_start(&mut self, lease: Lease, found: Option<FoundOffset>) -> bool {
+        let Some((_, partition)) = self.leased(lease) else { return true };
+        partition.move_to(match (partition.place, found.map(|found| found.offset)) {
+            (Place::Reset(OffsetReset::ByDuration(ago)), Some(end)) => Place::Within(ago, end),
+            (Place::Reset(_), Some(offset)) => Place::At(Position::at(offset)),
+            (Place::Within(_, end), first) => Place::At(Position::at(first.map_or(end, |first| first.min(end)))),
+            _ => return false,
+        });
+        true
     }
 
     /// Has those asked about whose leader is another than the one that their last record came from.

@@ -14,6 +14,8 @@ use crate::{
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SeekTo {
     Offset(Offset),
+    /// Where it has been, as far as the leader still has what was read up to there (KIP-320).
+    Position(Position),
     Beginning,
     /// Of what may be read.
     End,
@@ -24,7 +26,10 @@ impl Consumer {
     /// `NotAssigned`, here and below.
     pub fn seek(&mut self, of: &NamedPartition, to: SeekTo) -> Result<(), ClientError> {
         let place = match to {
-            SeekTo::Offset(offset) if offset < 0 => return Err(ClientError::Invalid("an offset is 0 or more")),
+            SeekTo::Offset(..0) | SeekTo::Position(Position { offset: ..0, .. }) => {
+                return Err(ClientError::Invalid("an offset is 0 or more"));
+            }
+            SeekTo::Position(position) => Place::At(position),
             SeekTo::Offset(offset) => Place::At(Position::at(offset)),
             SeekTo::Beginning => Place::Reset(OffsetReset::Earliest),
             SeekTo::End => Place::Reset(OffsetReset::Latest),
@@ -32,7 +37,9 @@ impl Consumer {
         // What is being asked of it was asked of another place.
         let (lease, is_by_ids) = (self.last_lease.next(), self.membership.target.is_by_ids());
         let partition = self.assigned(of)?;
-        partition.lease = lease;
+        (partition.lease, partition.leader_epoch) = (lease, -1);
+        // What is to be read again is not committed meanwhile.
+        partition.worked_off.take_if(|done| !matches!(place, Place::At(to) if to.offset >= done.offset));
         if !is_by_ids && matches!(place, Place::Reset(_)) {
             // That is looked up by the name, in whichever topic has it now. An offset is of the one that was read.
             partition.topic_id = TopicId::ZERO;

@@ -118,7 +118,7 @@ impl Consumer {
 
     /// By the application's own word, so no poll tells of it, nor of anything from before.
     fn give_up_all(&mut self, now: Instant) {
-        self.lose_all();
+        self.let_go_of_all();
         self.lost.clear();
         self.problem = None;
         self.leave_group(now);

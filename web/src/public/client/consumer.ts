@@ -12,7 +12,12 @@ export interface ConsumerOptions {
   config?: ClusterOptions['config'];
 }
 
-export interface PartitionOffset extends TopicPartition {
+export interface ReadIn {
+  /** Of the leader that wrote the message. Given with the offset behind it, a reader notices where the log was cut since (KIP-320). */
+  leaderEpoch?: number | undefined;
+}
+
+export interface PartitionOffset extends TopicPartition, ReadIn {
   /** Of the next record to be read. */
   offset: bigint;
   metadata?: string;
@@ -28,13 +33,13 @@ export interface GroupMetadata {
   groupInstanceId: string | null;
 }
 
-export interface Place extends TopicPartition {
+export interface Place extends TopicPartition, ReadIn {
   /** Of the next record to be read; 'latest' is behind all that there are. */
   offset: bigint | 'earliest' | 'latest';
 }
 
 export interface Received extends TopicPartition {
-  message: StoredRecord;
+  message: StoredRecord & ReadIn;
 }
 
 export interface Assigned extends TopicPartition {
@@ -234,7 +239,7 @@ export class Consumer implements AsyncDisposable {
     const held = this.#unread.some(isOne) ? await this.#assignment().catch(() => []) : [];
     for (let first; (first = this.#unread.find(isOne));) {
       this.#forgetUnread(first);
-      const place = { ...first, offset: first.message.offset };
+      const place = { ...first, offset: first.message.offset, leaderEpoch: first.message.leaderEpoch };
       // What is somebody else's by now is read there.
       if (held.some(of => isSame(of, place) && of.position === place.offset))
         await this.#client.ask(seeking(place)).catch(() => {});
@@ -263,12 +268,12 @@ export class Consumer implements AsyncDisposable {
     return (await this.#inTurn(() => this.#client.ask({ groupMetadata: {} }))) as GroupMetadata;
   }
 
-  /** Null: as the engine has it, which knows the leaders' epochs too. */
+  /** Null: as the engine has it. */
   async #given(): Promise<PartitionOffset[] | null> {
     if (this.#unread.length === 0 && !this.#polling) return null;
     const all = await this.#assignment();
-    return all.flatMap(({ topic, partition, position: offset }) =>
-      offset === null ? [] : { topic, partition, offset },
+    return all.flatMap(({ topic, partition, position: offset, leaderEpoch }) =>
+      offset === null ? [] : { topic, partition, offset, leaderEpoch },
     );
   }
 
@@ -289,24 +294,25 @@ export class Consumer implements AsyncDisposable {
     await this.#inTurn(() => this.#client.ask({ resume: { partitions } }));
   }
 
-  assignment(): Promise<Assigned[]> {
-    return this.#inTurn(() => this.#assignment());
+  async assignment(): Promise<Assigned[]> {
+    // Without the epoch: spread into a `seek`, it would go with another offset.
+    return (await this.#inTurn(() => this.#assignment())).map(({ leaderEpoch: _, ...of }) => of);
   }
 
-  async #assignment(): Promise<Assigned[]> {
+  async #assignment(): Promise<(Assigned & ReadIn)[]> {
     return ((await this.#client.ask({ assignment: {} })) as Assigned[]).map(of => {
-      const position = this.#unread.find(unread => isSame(unread, of))?.message.offset;
+      const { offset: position, leaderEpoch } = this.#unread.find(unread => isSame(unread, of))?.message ?? {};
       // Where the engine has gone back, the log was cut or its topic made anew: what is unread is no place in it.
       if (position === undefined || of.position === null || of.position < position) return of;
-      return { ...of, position, lag: of.lag === null ? null : of.lag + of.position - position };
+      return { ...of, position, leaderEpoch, lag: of.lag === null ? null : of.lag + of.position - position };
     });
   }
 
   /** Ends the run behind the message that is being read. So `eachMessage` and `revoked` may call this, and must not wait for it. */
   async stop(): Promise<void> {
     this.#stopping.abort();
-    await this.#ran.catch(() => {});
     this.#stopping = new AbortController();
+    await this.#ran.catch(() => {});
   }
 
   /** Stops as `stop` does, commits and leaves the group. It has left even where this rejects with what `revoked` threw. */
@@ -347,7 +353,7 @@ function isSame(one: TopicPartition, other: TopicPartition): boolean {
   return one.partition === other.partition && one.topic === other.topic;
 }
 
-function seeking({ topic, partition, offset }: Place): object {
+function seeking({ topic, partition, offset, leaderEpoch }: Place): object {
   const to = offset === 'earliest' ? 'beginning' : offset === 'latest' ? 'end' : { offset };
-  return { seek: { partitions: [{ topic, partition }], to } };
+  return { seek: { partitions: [{ topic, partition }], to, leaderEpoch } };
 }

@@ -136,3 +136,34 @@ fn who_has_lost_his_partitions_is_not_told_that_they_are_committed() {
     let failed = ConsumerError::CommitFailed(Box::new(ErrorCode::UnknownMemberId.into()));
     assert_eq!(stage.consumer.take_answers(), [(CallId(1), Err(failed.into()))]);
 }
+
+#[test]
+fn what_is_to_be_read_again_is_not_committed_meanwhile() {
+    for (to, expected) in [(SeekTo::Offset(1), None), (SeekTo::Beginning, None), (SeekTo::Offset(2), Some(2))] {
+        let mut stage = Stage::member(&[], &[0]);
+        stage.append(0, &["a", "b"]);
+        stage.run();
+        assert_eq!([stage.values(), stage.values()].concat(), ["a", "b"]);
+        stage.consumer.seek(&of(0), to).unwrap();
+        stage.wait(INTERVAL);
+        assert_eq!(committed(&stage), expected, "{to:?}");
+    }
+}
+
+#[test]
+fn a_commit_does_not_outlive_its_members_place() {
+    let refusals = [(Errand::Commit, ErrorCode::StaleMemberEpoch), (Errand::Heartbeat, ErrorCode::FencedMemberEpoch)];
+    for order in [[0, 1], [1, 0]] {
+        let mut stage = Stage::member(&[("enable.auto.commit", "false")], &[0]);
+        let now = stage.now.monotonic;
+        stage.consumer.commit(now, CallId(1), Some(vec![PartitionOffset::of(&of(0), Position::at(1))]));
+        stage.consumer.next(stage.now);
+        for (errand, error) in order.map(|index| refusals[index]) {
+            stage.consumer.on_reply(now, errand, Err(error.into()));
+        }
+        stage.member_epoch += 2;
+        stage.wait(INTERVAL);
+        assert_eq!(committed(&stage), None);
+        assert!(matches!(stage.consumer.take_answers()[..], [(CallId(1), Err(_))]));
+    }
+}

@@ -112,3 +112,22 @@ fn a_topic_that_is_not_among_all_any_more_is_forgotten_unless_it_is_read() {
         assert_eq!(stage.consumer.topics.partitions("t"), partitions);
     }
 }
+
+#[test]
+fn who_goes_back_to_a_position_notices_that_the_log_was_cut_before_it() {
+    for is_elected_first in [false, true] {
+        let mut stage = of_two_brokers();
+        ["a", "b", "c"].into_iter().for_each(|value| stage.append(0, &[value]));
+        stage.consumer.pause(&of(0)).unwrap();
+        stage.run();
+        if is_elected_first {
+            elect_uncleanly(&mut stage);
+        }
+        stage.consumer.seek(&of(0), SeekTo::Position(Position { offset: 2, epoch: Some(3) })).unwrap();
+        if !is_elected_first {
+            elect_uncleanly(&mut stage);
+        }
+        stage.consumer.resume(&of(0)).unwrap();
+        assert_eq!([(); 3].map(|()| stage.values()).concat(), ["B", "C"]);
+    }
+}

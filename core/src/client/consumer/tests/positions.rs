@@ -210,3 +210,19 @@ fn it_waits_for_an_offset_that_a_transaction_is_about_to_commit() {
     stage.wait(Duration::from_secs(1));
     assert_eq!(stage.values(), ["b"]);
 }
+
+#[test]
+fn who_begins_an_hour_ago_misses_nothing_that_is_written_while_it_asks() {
+    for rounds in 0..4 {
+        let mut stage = Stage::new(&[("auto.offset.reset", "by_duration:PT1H")]);
+        stage.append(0, &["old"]);
+        stage.now.wall.0 += 7_200_000;
+        stage.consumer.assign(stage.now.monotonic, vec![of(0)]);
+        for _ in 0..rounds {
+            stage.consumer.next(stage.now).into_iter().for_each(|(errand, question)| stage.answer(errand, question));
+        }
+        stage.append(0, &["new"]);
+        stage.run();
+        assert_eq!(stage.values(), ["new"], "after {rounds} rounds");
+    }
+}

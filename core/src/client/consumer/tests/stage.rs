@@ -8,7 +8,7 @@ use bytes::Bytes;
 use super::super::{assignor::subscriber::write_assignment, *};
 use crate::{
     client::{
-        question::SessionFetch,
+        question::{OffsetAt, SessionFetch},
         reply::{
             ClusterMetadata, Joined, JoinedMember, MemberTold, PartitionMetadata, SessionFetched, SessionRecords,
             TopicMetadata,
@@ -119,7 +119,7 @@ impl Stage {
 
     pub fn append(&mut self, partition: PartitionIndex, values: &[&str]) {
         let mut batch = BatchBuilder::new(Compression::None);
-        values.iter().for_each(|value| batch.append(Timestamp(1), None, Some(value.as_bytes()), &[]));
+        values.iter().for_each(|value| batch.append(self.now.wall, None, Some(value.as_bytes()), &[]));
         self.append_batch(partition, batch.finish(None));
     }
 
@@ -239,8 +239,13 @@ impl Stage {
                 self.committed.extend(offsets.into_iter().map(|offset| (offset.partition, offset)));
                 Reply::OffsetCommit
             }
+            Question::ListOffsets { partition, at: OffsetAt::Time(since), .. } => {
+                let mut headers = self.logs.get(&partition).into_iter().flatten().map(Batch::header);
+                let first = headers.find(|header| header.max_timestamp >= since).map(|header| header.base_offset);
+                Reply::ListOffsets(first.map(|offset| FoundOffset { offset, timestamp: None, leader_epoch: None }))
+            }
             Question::ListOffsets { partition, at, .. } => {
-                let offset = if at == crate::client::question::OffsetAt::Earliest { 0 } else { self.end(partition) };
+                let offset = if at == OffsetAt::Earliest { 0 } else { self.end(partition) };
                 Reply::ListOffsets(Some(FoundOffset { offset, timestamp: None, leader_epoch: None }))
             }
             Question::OffsetForLeaderEpoch { .. } => Reply::OffsetForLeaderEpoch(self.epoch_end),
