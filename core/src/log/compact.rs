@@ -156,8 +156,12 @@ impl Compaction {
             // Only now: what was written last has taken its place. The log may have been cut since, or made anew.
             return Step::Done(self.filter.known_to().min(log.active.base_offset()));
         }
-        if !log.has_segments(&self.segments) {
+        let gone = self.segments.partition_point(|segment| log.has_let_go(segment));
+        if gone == self.segments.len() || !log.has_segments(&self.segments[gone..]) {
             return self.give_up(dir, false);
+        }
+        if gone > 0 {
+            self.pass_over(dir, log, config, gone);
         }
         let last = self.writing.as_ref().map_or(self.segments.len(), |writing| writing.count);
         if self.at.0 < last {
@@ -185,8 +189,11 @@ impl Compaction {
     /// Its load ended. `None`: the log is gone, the load failed.
     pub fn on_loaded(&mut self, dir: &mut LogDir, log: Option<&Log>, bytes: Option<&Bytes>) -> Step {
         self.load = None;
-        // A file that was cut meanwhile would look damaged.
-        let bytes = bytes.filter(|_| log.is_some_and(|log| log.has_segments(&self.segments)));
+        if log.is_some_and(|log| !log.has_segments(&self.segments)) {
+            // A file that was cut or removed meanwhile would look damaged. The next step sees what is left.
+            return Step::Working;
+        }
+        let bytes = bytes.filter(|_| log.is_some());
         match bytes.is_some_and(|bytes| self.take(dir, bytes.clone())) {
             true => Step::Working,
             false => self.give_up(dir, bytes.is_some()),
@@ -197,6 +204,19 @@ impl Compaction {
     pub fn give_up(&mut self, dir: &mut LogDir, is_damaged: bool) -> Step {
         dir.retire(self.writing.take().map(|writing| writing.file));
         Step::GivenUp { is_damaged }
+    }
+
+    /// The first segments have gone with the log's beginning. L11: begun anew each time, it would never end where retention lets one go
+    /// more often than it gets through. What it has learnt holds; a file that was to replace them is begun again with those that are left.
+    fn pass_over(&mut self, dir: &mut LogDir, log: &Log, config: &TopicConfig, gone: usize) {
+        self.segments.drain(..gone);
+        self.at = self.at.0.checked_sub(gone).map_or((0, 0), |segment| (segment, self.at.1));
+        self.batch_bytes = 0;
+        if let Some(writing) = self.writing.take() {
+            dir.retire([writing.file]);
+            self.filter.forget_transactions();
+            self.begin_writing(dir, log, config);
+        }
     }
 
     /// All keys that there is room for are known. Of segments that begin behind them nothing is written.

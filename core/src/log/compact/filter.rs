@@ -65,6 +65,11 @@ impl Filter {
         self.effort
     }
 
+    /// The next batch is the first of its log: no transaction has any before it.
+    pub fn forget_transactions(&mut self) {
+        self.in_transaction = SortedSet::new();
+    }
+
     fn records(&mut self, batch: &Batch) -> Result<Records, BatchError> {
         batch.records(STORED_BYTES_MAX).inspect(|records| self.effort += records.effort())
     }

@@ -54,6 +54,11 @@ impl Log {
         matches!(&self.swap, Some(Swap::Naming { segment, .. }) if segment.log_file() == file)
     }
 
+    /// It lay before the first that there is.
+    pub(super) fn has_let_go(&self, segment: &Segment) -> bool {
+        self.segments().next().is_some_and(|first| segment.base_offset() < first.base_offset())
+    }
+
     /// They are still there, one behind the other.
     pub(super) fn has_segments(&self, segments: &[Arc<Segment>]) -> bool {
         let Some(first) = segments.first() else { return true };

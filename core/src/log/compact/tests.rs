@@ -4,6 +4,7 @@ mod broker;
 mod holes;
 mod merging;
 mod padded;
+mod retention;
 
 use std::time::Duration;
 
@@ -375,8 +376,8 @@ fn a_log_that_is_cut_off_meanwhile_is_left_alone() {
     let mut broker = written();
     let known = (0, broker.log.committed_end());
     let mut running = Compaction::begin(&mut broker.world.turn(), &broker.log, &broker.config, known, 10_000).unwrap();
-    let start = broker.log.sealed[1].base_offset();
-    broker.log.raise_start(&mut broker.world.turn(), &mut broker.dir, start);
+    let end = broker.log.sealed[1].base_offset();
+    truncate(&mut broker.world, &mut broker.dir, &mut broker.log, end);
     let step = running.go_on(&mut broker.world.turn(), &mut broker.dir, &mut broker.log, &broker.config);
     assert_eq!(step, Step::GivenUp { is_damaged: false });
 }
@@ -388,8 +389,8 @@ fn a_file_that_is_cut_while_it_is_loaded_is_not_taken_for_damaged() {
     let mut running = Compaction::begin(&mut broker.world.turn(), &broker.log, &broker.config, known, 10_000).unwrap();
     running.go_on(&mut broker.world.turn(), &mut broker.dir, &mut broker.log, &broker.config);
     truncate(&mut broker.world, &mut broker.dir, &mut broker.log, 0);
-    let step = running.on_loaded(&mut broker.dir, Some(&broker.log), Some(&Bytes::new()));
-    assert_eq!(step, Step::GivenUp { is_damaged: false });
+    assert_eq!(running.on_loaded(&mut broker.dir, Some(&broker.log), Some(&Bytes::new())), Step::Working);
+    assert_eq!(broker.step(&mut running), Some(Step::GivenUp { is_damaged: false }));
 }
 
 #[test]
