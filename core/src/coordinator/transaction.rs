@@ -194,6 +194,11 @@ impl Shard for TransactionCoordinator {
     }
 
     fn on_refused(&mut self, now: Now, decision: Decision, error: ErrorCode) {
+        if let [TransactionRecord { id, value: Some(refused) }] = &decision.records[..]
+            && matches!(refused.status, Status::CompleteCommit | Status::CompleteAbort)
+        {
+            self.complete_later(now, id);
+        }
         self.settle(now, decision.reply, Err(error));
     }
 

@@ -135,6 +135,14 @@ impl TransactionCoordinator {
         }
     }
 
+    /// It has all its markers, and the log has refused the record that says so. T8: no request would have that written again.
+    pub(super) fn complete_later(&mut self, now: Now, id: &TransactionalId) {
+        self.begin_marking(now, id);
+        if let Some(marked) = self.unmarked.get_mut(id) {
+            (marked.partitions, marked.rests_until) = (SortedMap::new(), now.monotonic + REST);
+        }
+    }
+
     /// When somebody may be told who could not be.
     pub fn next_marking(&self, now: Instant) -> Option<Instant> {
         self.unmarked.values().map(|unmarked| unmarked.rests_until).filter(|at| *at > now).min()

@@ -384,6 +384,23 @@ fn a_partition_is_verified_only_while_its_transaction_is_open() {
     assert_eq!(verify(&bench, me, "a"), Err(ErrorCode::TransactionAbortable));
 }
 
+/// T8. Its log's `max.message.bytes` was lowered for a while.
+#[test]
+fn an_end_that_the_log_refuses_is_written_later_without_more_markers() {
+    let mut bench = Bench::new();
+    let producer = bench.init(None).unwrap();
+    bench.add(producer, "gone").unwrap();
+    bench.end(producer, true, false).unwrap();
+    bench.coordinator.take_markings(bench.now, SHARD, &|_| Whereabouts::Gone);
+    let [complete] = bench.coordinator.take_decisions().try_into().expect("one decision");
+    bench.coordinator.on_refused(bench.now, complete, ErrorCode::UnknownServerError);
+    assert_eq!((bench.mark(), bench.status()), (vec![], Status::PrepareCommit));
+    assert_eq!(bench.coordinator.next_marking(bench.now.monotonic), Some(bench.now.monotonic + marking::REST));
+    assert!(bench.coordinator.unmarked("pay").is_empty());
+    bench.pass(marking::REST.as_millis() as u64);
+    assert_eq!((bench.mark(), bench.status()), (vec![], Status::CompleteCommit));
+}
+
 #[test]
 fn times_that_no_broker_allows_are_refused() {
     let mut bench = Bench::new();
