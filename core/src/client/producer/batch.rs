@@ -4,6 +4,8 @@ use super::{Settings, serializer::Serialized, unanswered::Ticket};
 use crate::{
     client::ClientError,
     config::batch::Compression,
+    error::ErrorCode,
+    ids::TopicId,
     record::{Batch, BatchBuilder, HEADER_BYTES, ProducerStamp},
     time::Instant,
 };
@@ -40,8 +42,11 @@ pub(super) struct ProducerBatch {
     /// How often it had to rest.
     pub rests: u32,
     pub is_under_way: bool,
-    /// A copy of it was never answered, and may still come to the broker.
+    /// A copy of it may be kept, now or later, of which a leader that refuses its sequence does not know: one that was never answered,
+    /// or one in another topic of that name.
     pub may_arrive: bool,
+    /// The topic whose leader last failed to acknowledge it, and may have appended it all the same.
+    may_be_in: Option<TopicId>,
     /// Under which it was sent.
     pub stamp: Option<ProducerStamp>,
     /// With a stamp: how many batches of its partition were given one before it, in that epoch.
@@ -77,6 +82,7 @@ impl ProducerBatch {
             rests: 0,
             is_under_way: false,
             may_arrive: false,
+            may_be_in: None,
             stamp: None,
             stamped_after: 0,
             problem: None,
@@ -140,6 +146,18 @@ impl ProducerBatch {
         match &self.contents {
             Contents::Open(_) => None,
             Contents::Closed(batch) => Some(batch),
+        }
+    }
+
+    /// A broker has answered, for the topic of this id, that it is to be sent again.
+    pub fn on_sent_back(&mut self, topic: TopicId, why: &ClientError) {
+        use ErrorCode::*;
+        self.may_arrive |= self.may_be_in.is_some_and(|before| before != topic);
+        let is_untouched = |code| {
+            matches!(code, UnknownTopicId | UnknownTopicOrPartition | OutOfOrderSequenceNumber | UnknownProducerId)
+        };
+        if !why.code().is_some_and(is_untouched) {
+            self.may_be_in = Some(topic);
         }
     }
 

@@ -15,7 +15,7 @@
 //!   and the partition begins it at sequence 0. Other partitions follow when theirs are answered. A late copy of an old
 //!   batch is fenced. What is stamped behind a batch that waits for that epoch goes to no leader that may not know the producer.
 //! - A batch that is refused for its sequence while a copy of it is still unaccounted for is given up: sent again in the next epoch
-//!   it would be there twice if that copy came first.
+//!   it would be there twice if that copy came first. So is one that may have been appended under another id of its topic's name.
 //! - Sequences go by a topic's name, not by its id: another id may be an earlier one, told by a broker that is behind. Back at the
 //!   right topic a batch with another stamp would be there twice, or be taken for a copy of the first.
 //! - When epochs run out, another producer id is asked for.

@@ -28,6 +28,11 @@ fn ended(
 impl Producer {
     pub(super) fn on_outcome(&mut self, turn: &mut Turn<'_>, sent: &SentBatch, outcome: Outcome) {
         let of = (sent.topic.as_str(), sent.partition, sent.number);
+        if let Outcome::Again(why) | Outcome::Miscounted(why) = &outcome
+            && let Some(batch) = self.accumulator.queue(of.0, of.1).and_then(|queue| queue.get_mut(of.2))
+        {
+            batch.on_sent_back(sent.topic_id, why);
+        }
         match outcome {
             Outcome::Kept { base_offset, append_time } => {
                 self.has_moved = true;

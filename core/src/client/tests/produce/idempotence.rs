@@ -266,6 +266,19 @@ fn a_record_is_kept_once_though_a_broker_has_told_of_an_earlier_topic() {
     }
 }
 
+/// Under another stamp it would be kept once more, back at the right topic.
+#[test]
+fn a_batch_that_may_be_in_one_topic_is_given_up_where_another_of_that_name_refuses_its_sequence() {
+    let mut stage = Stage::new(Script::default());
+    assert_eq!(produce(&mut stage, "one"), kept(0));
+    stage.script.topic_id = [9; 16];
+    for error in [ErrorCode::NotEnoughReplicasAfterAppend, ErrorCode::OutOfOrderSequenceNumber] {
+        stage.script.next(Api::Produce, Reaction::Error(error));
+    }
+    assert_eq!(produce(&mut stage, "two").map_err(|why| why.code()), Err(Some(ErrorCode::OutOfOrderSequenceNumber)));
+    assert_eq!(stamps(&stage), [(0, 0)]);
+}
+
 /// The first is cut off from its controller, the second had none left and gets some.
 #[test]
 fn brokers_without_producer_ids_are_asked_in_turn() {
