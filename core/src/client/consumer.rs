@@ -117,7 +117,8 @@ pub struct Consumer {
     polled_at: Instant,
     /// What is wrong beyond one partition, for the next poll.
     problem: Option<ClientError>,
-    lost: Vec<NamedPartition>,
+    /// It has had partitions and lost its place since the application last asked: those that it has not heard the last of.
+    lost: Option<Vec<NamedPartition>>,
     answers: Vec<(CallId, Result<Answered, ClientError>)>,
     is_closing: bool,
 }
@@ -143,7 +144,7 @@ impl Consumer {
             finds: SortedMap::new(),
             polled_at: Instant::default(),
             problem: None,
-            lost: Vec::new(),
+            lost: None,
             answers: Vec::new(),
             is_closing: false,
         }

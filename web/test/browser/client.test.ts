@@ -166,7 +166,7 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
     expect(found).toEqual({ had, committed: committed === undefined ? [] : [committed] });
   });
 
-  test('a message says which leader wrote it, and a commit keeps that', async () => {
+  test('a message says which leader wrote it, and a commit keeps that, but not an offset that is set', async () => {
     const found = await tab.look(`${OPEN}
       await producer.send({ topic: 't', messages: ['a', 'b'].map(value => ({ value, partition: 0 })) });
       const config = { 'enable.auto.commit': 'false', 'auto.offset.reset': 'earliest' };
@@ -181,9 +181,12 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
         epochs.push((await admin.fetchOffsets({ groupId: 'g', partitions }))[0].leaderEpoch);
         await messages.return();
       }
+      const [fetched] = await admin.fetchOffsets({ groupId: 'g', partitions });
+      await admin.setOffsets({ groupId: 'g', offsets: [{ ...fetched, offset: 2n }] });
+      epochs.push((await admin.fetchOffsets({ groupId: 'g', partitions }))[0].leaderEpoch ?? 'none');
       await cluster.stop();
       return epochs;`);
-    expect(found).toEqual([0, 0, 0]);
+    expect(found).toEqual([0, 0, 0, 'none']);
   });
 
   test('a loop that seeks and breaks off goes on where it has sought', async () => {

@@ -23,6 +23,9 @@ struct Commit {
     until: Instant,
     /// Its member has lost its place since it was sent.
     is_outdated: bool,
+    /// The last of its member's in which that had all its partitions, once one is given up. In a later one it would be taken, over
+    /// what the next owner has committed.
+    epoch: Option<i32>,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -64,6 +67,15 @@ impl Commits {
         found.map(|commit| commit.call = None).is_some()
     }
 
+    /// The member, which is in `epoch`, gives the partition up.
+    pub fn on_given_up(&mut self, of: &NamedPartition, epoch: i32) {
+        for commit in self.under_way.iter_mut().chain(&mut self.queue) {
+            if commit.offsets.iter().any(|offset| offset.partition == of.partition && *offset.topic == *of.topic) {
+                commit.epoch.get_or_insert(epoch);
+            }
+        }
+    }
+
     /// What it says is not so any more, or is said anew.
     pub fn forget_own(&mut self) {
         self.queue.retain(|commit| commit.call.is_some());
@@ -91,7 +103,7 @@ impl Consumer {
             };
         }
         let until = now + self.options.api_timeout;
-        self.commits.queue.push_back(Commit { call, offsets, are_named, until, is_outdated: false });
+        self.commits.queue.push_back(Commit { call, offsets, are_named, until, is_outdated: false, epoch: None });
     }
 
     /// Sent in the member's next epoch they would be taken, over what others have committed meanwhile.
@@ -108,7 +120,7 @@ impl Consumer {
             let why = ClientError::from(ErrorCode::InvalidGroupId);
             return self.answers.push((call, Err(why)));
         }
-        if !self.lost.is_empty() {
+        if self.lost.is_some() {
             // The application has yet to hear of that, and means partitions that are others' by now.
             return self.answer_commit(Some(call), Err(ErrorCode::UnknownMemberId.into()));
         }
@@ -153,8 +165,9 @@ impl Consumer {
         }
         let coordinator = self.membership.coordinator.filter(|_| self.errands.may_begin(Errand::Commit, now))?;
         self.commits.under_way = self.commits.queue.pop_front();
-        let offsets = self.commits.under_way.as_ref()?.offsets.clone();
-        Some(Question::OffsetCommit { coordinator, member: self.as_member(), offsets })
+        let (commit, mut member) = (self.commits.under_way.as_ref()?, self.as_member());
+        member.epoch = commit.epoch.unwrap_or(member.epoch);
+        Some(Question::OffsetCommit { coordinator, member, offsets: commit.offsets.clone() })
     }
 
     pub(super) fn on_commit_kept(&mut self) {
@@ -183,7 +196,7 @@ impl Consumer {
         if is_stale || matches!(why.code(), Some(ErrorCode::IllegalGeneration | ErrorCode::UnknownMemberId)) {
             self.membership.beat_at = now;
         }
-        match (is_stale || self.is_of_coordinator(&why)) && !failed.is_outdated {
+        match (is_stale && failed.epoch.is_none() || self.is_of_coordinator(&why)) && !failed.is_outdated {
             true => self.commits.queue.push_front(failed),
             false => self.answer_commit(failed.call, Err(why)),
         }

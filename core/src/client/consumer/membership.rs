@@ -78,7 +78,7 @@ impl Consumer {
         match self.as_member() {
             member if member.group.is_empty() => Err(ErrorCode::InvalidGroupId.into()),
             _ if self.subscription == Subscription::Assigned => Ok(self.as_nobody()),
-            member if member.epoch > 0 && self.lost.is_empty() => Ok(member),
+            member if member.epoch > 0 && self.lost.is_none() => Ok(member),
             _ => Err(ErrorCode::UnknownMemberId.into()),
         }
     }
@@ -214,11 +214,11 @@ impl Consumer {
 
     pub(super) fn let_go_of_all(&mut self) {
         self.membership.target = Target::default();
-        // The application has heard the last of those.
-        if std::mem::take(&mut self.rebalance) == Rebalance::Told {
-            self.partitions.retain(|_, partition| !partition.is_revoked);
+        let is_told = std::mem::take(&mut self.rebalance) == Rebalance::Told;
+        for (of, partition) in std::mem::take(&mut self.partitions) {
+            // The application has heard the last of one that it was giving up, but may still mean to commit for it.
+            self.lost.get_or_insert_default().extend((!is_told || !partition.is_revoked).then_some(of));
         }
-        self.lost.extend(std::mem::take(&mut self.partitions).into_keys());
         self.commits.forget_own();
     }
 

@@ -52,8 +52,8 @@ impl Consumer {
         if let Some(why) = self.problem.take() {
             return Err(why);
         }
-        if !self.lost.is_empty() {
-            return Ok(Polled::Lost(std::mem::take(&mut self.lost)));
+        if let Some(lost) = self.lost.take().filter(|lost| !lost.is_empty()) {
+            return Ok(Polled::Lost(lost));
         }
         if let Some(news) = self.reconcile(now) {
             return Ok(news);

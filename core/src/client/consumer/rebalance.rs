@@ -30,6 +30,9 @@ impl Consumer {
             return None;
         }
         if self.rebalance == Rebalance::Told {
+            for (of, _) in self.partitions.iter().filter(|(_, partition)| partition.is_revoked) {
+                self.commits.on_given_up(of, self.membership.epoch);
+            }
             self.partitions.retain(|_, partition| !partition.is_revoked);
             (self.rebalance, self.membership.beat_at) = (Rebalance::Settled, now);
         }

@@ -13,12 +13,18 @@ use crate::{
 /// Where to go on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SeekTo {
-    Offset(Offset),
-    /// Where it has been, as far as the leader still has what was read up to there (KIP-320).
+    /// With an epoch: as far as the leader still has what was read up to there (KIP-320).
     Position(Position),
     Beginning,
     /// Of what may be read.
     End,
+}
+
+impl SeekTo {
+    /// Whatever the leader's log has there.
+    pub fn offset(offset: Offset) -> Self {
+        Self::Position(Position::at(offset))
+    }
 }
 
 impl Consumer {
@@ -26,11 +32,12 @@ impl Consumer {
     /// `NotAssigned`, here and below.
     pub fn seek(&mut self, of: &NamedPartition, to: SeekTo) -> Result<(), ClientError> {
         let place = match to {
-            SeekTo::Offset(..0) | SeekTo::Position(Position { offset: ..0, .. }) => {
+            SeekTo::Position(Position { offset: ..0, .. }) => {
                 return Err(ClientError::Invalid("an offset is 0 or more"));
             }
-            SeekTo::Position(position) => Place::At(position),
-            SeekTo::Offset(offset) => Place::At(Position::at(offset)),
+            SeekTo::Position(Position { offset, epoch }) => {
+                Place::At(Position { offset, epoch: epoch.filter(|epoch| *epoch >= 0) })
+            }
             SeekTo::Beginning => Place::Reset(OffsetReset::Earliest),
             SeekTo::End => Place::Reset(OffsetReset::Latest),
         };

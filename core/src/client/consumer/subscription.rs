@@ -119,7 +119,7 @@ impl Consumer {
     /// By the application's own word, so no poll tells of it, nor of anything from before.
     fn give_up_all(&mut self, now: Instant) {
         self.let_go_of_all();
-        self.lost.clear();
+        self.lost = None;
         self.problem = None;
         self.leave_group(now);
     }

@@ -184,7 +184,7 @@ impl Member {
             // Never past what was read.
             15..=17 => {
                 let last = self.read.get(&of).and_then(|read| read.last()).copied().unwrap_or_default();
-                Asked::Seek(vec![of], SeekTo::Offset(cluster.rng.below(last as u64 + 1) as Offset))
+                Asked::Seek(vec![of], SeekTo::offset(cluster.rng.below(last as u64 + 1) as Offset))
             }
             18..=20 => Asked::Pause(vec![of]),
             21..=23 => Asked::Resume(vec![of]),
@@ -263,7 +263,7 @@ impl Life {
             self.held.iter_mut().filter(|(of, _)| all.contains(of)).for_each(|(_, held)| change(held));
         };
         match asked {
-            Asked::Seek(all, SeekTo::Offset(offset)) => change(all, &|held| held.next = Some(offset)),
+            Asked::Seek(all, SeekTo::Position(to)) => change(all, &|held| held.next = Some(to.offset)),
             Asked::Seek(all, _) => change(all, &|held| held.next = Some(0)),
             Asked::Pause(all) => change(all, &|held| held.is_paused = true),
             Asked::Resume(all) => change(all, &|held| held.is_paused = false),

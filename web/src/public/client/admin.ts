@@ -36,9 +36,9 @@ export class Admin {
     return this.#asGroup(groupId, { committed: { partitions } }) as Promise<PartitionOffset[]>;
   }
 
-  /** Where the group goes on. It must have no members. */
+  /** Where the group goes on. It must have no members. A `leaderEpoch` is left out: `fetchOffsets` gave it with another offset. */
   async setOffsets({ groupId, offsets }: { groupId: string; offsets: PartitionOffset[] }): Promise<void> {
-    await this.#asGroup(groupId, { commit: { offsets } });
+    await this.#asGroup(groupId, { commit: { offsets: offsets.map(({ leaderEpoch: _, ...offset }) => offset) } });
   }
 
   /** By a consumer that is no member. */

@@ -37,7 +37,7 @@ fn it_is_read_from_its_beginning_and_once() {
 
 #[test]
 fn an_end_that_is_sought_is_of_the_new_topic_and_an_offset_of_the_old() {
-    for (to, read) in [(SeekTo::End, &[][..]), (SeekTo::Offset(1), &["A", "B", "C"])] {
+    for (to, read) in [(SeekTo::End, &[][..]), (SeekTo::offset(1), &["A", "B", "C"])] {
         let mut stage = replaced(of_two_brokers());
         stage.consumer.seek(&of(0), to).unwrap();
         assert_eq!(read_on(&mut stage), read);

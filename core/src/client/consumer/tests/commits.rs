@@ -139,7 +139,7 @@ fn who_has_lost_his_partitions_is_not_told_that_they_are_committed() {
 
 #[test]
 fn what_is_to_be_read_again_is_not_committed_meanwhile() {
-    for (to, expected) in [(SeekTo::Offset(1), None), (SeekTo::Beginning, None), (SeekTo::Offset(2), Some(2))] {
+    for (to, expected) in [(SeekTo::offset(1), None), (SeekTo::Beginning, None), (SeekTo::offset(2), Some(2))] {
         let mut stage = Stage::member(&[], &[0]);
         stage.append(0, &["a", "b"]);
         stage.run();
@@ -166,4 +166,48 @@ fn a_commit_does_not_outlive_its_members_place() {
         assert_eq!(committed(&stage), None);
         assert!(matches!(stage.consumer.take_answers()[..], [(CallId(1), Err(_))]));
     }
+}
+
+/// It has nothing more to be told of, since all that it had was being given up.
+#[test]
+fn who_loses_his_place_while_he_gives_all_up_commits_nothing_until_he_asks_for_more() {
+    let mut stage = told_to_give_up();
+    stage.refusals.push((Errand::Heartbeat, ErrorCode::FencedMemberEpoch));
+    stage.member_epoch = 3;
+    (0..2).for_each(|_| stage.wait(INTERVAL));
+    assert_eq!(stage.consumer.epoch(), 3);
+    stage.consumer.commit(stage.now.monotonic, CallId(1), Some(vec![PartitionOffset::of(&of(0), Position::at(1))]));
+    stage.run();
+    assert_eq!(committed(&stage), None);
+    assert!(matches!(stage.consumer.take_answers()[..], [(CallId(1), Err(_))]));
+    assert_eq!(stage.consumer.group_metadata(), Err(ErrorCode::UnknownMemberId.into()));
+    assert_eq!(stage.values(), [""; 0]);
+    assert!(stage.consumer.group_metadata().is_ok());
+}
+
+#[test]
+fn a_commit_that_nobody_waits_for_stays_in_the_epoch_in_which_its_partition_was_given_up() {
+    let mut stage = told_to_give_up();
+    stage.consumer.commit(stage.now.monotonic, CallId(1), Some(vec![PartitionOffset::of(&of(0), Position::at(1))]));
+    let refusals = [ErrorCode::CoordinatorLoadInProgress, ErrorCode::StaleMemberEpoch];
+    stage.refusals.extend(refusals.map(|error| (Errand::Commit, error)));
+    stage.member_epoch = 2;
+    assert_eq!(stage.values(), [""; 0]);
+    assert_eq!(stage.consumer.epoch(), 2);
+    (0..2).for_each(|_| stage.wait(INTERVAL));
+    let epochs = stage.asked.iter().filter_map(|(_, question)| match question {
+        Question::OffsetCommit { member, .. } => Some(member.epoch),
+        _ => None,
+    });
+    assert_eq!((epochs.collect::<Vec<_>>(), committed(&stage)), (vec![1, 1], None));
+    assert!(matches!(stage.consumer.take_answers()[..], [(CallId(1), Err(_))]));
+}
+
+/// A member of epoch 1 whose application has just heard that its only partition goes.
+fn told_to_give_up() -> Stage {
+    let mut stage = Stage::member(&[("enable.auto.commit", "false")], &[0]);
+    stage.assigned.clear();
+    stage.wait(INTERVAL);
+    assert_eq!(stage.poll(), Ok(Polled::Revoked(vec![of(0)])));
+    stage
 }

@@ -82,7 +82,7 @@ fn a_damaged_batch_is_told_of_in_its_turn_and_can_be_passed() {
     assert_eq!((why.name(), &*why.exception()), ("CORRUPT_MESSAGE", "CorruptRecordException"));
     assert!(why.to_string().starts_with("t-0 cannot be read at offset 1"), "{why}");
     assert_eq!(fetches(&mut stage), 2);
-    stage.consumer.seek(&of(0), SeekTo::Offset(2)).unwrap();
+    stage.consumer.seek(&of(0), SeekTo::offset(2)).unwrap();
     stage.wait(REST);
     assert_eq!(stage.values(), ["c"]);
 }

@@ -131,3 +131,13 @@ fn who_goes_back_to_a_position_notices_that_the_log_was_cut_before_it() {
         assert_eq!([(); 3].map(|()| stage.values()).concat(), ["B", "C"]);
     }
 }
+
+/// Asked where that epoch ends, Kafka would know of none, and the reader would be reset.
+#[test]
+fn an_epoch_below_0_is_none() {
+    let mut stage = Stage::member(&[], &[0]);
+    stage.append(0, &["a", "b"]);
+    stage.consumer.seek(&of(0), SeekTo::Position(Position { offset: 1, epoch: Some(-1) })).unwrap();
+    stage.wait(Duration::from_secs(1));
+    assert_eq!(stage.values(), ["b"]);
+}

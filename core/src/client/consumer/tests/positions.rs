@@ -24,7 +24,7 @@ fn it_begins_where_the_policy_says() {
     assert_eq!((stage.values(), stage.values()), (vec!["a".to_owned(), "b".to_owned()], vec!["c".to_owned()]));
     let mut stage = assigned(&[("auto.offset.reset", "none")]);
     assert_eq!(stage.poll().unwrap_err().exception(), "NoOffsetForPartitionException");
-    stage.consumer.seek(&of(0), SeekTo::Offset(1)).unwrap();
+    stage.consumer.seek(&of(0), SeekTo::offset(1)).unwrap();
     stage.run();
     assert_eq!(stage.values(), ["b", "c"]);
 }
@@ -35,7 +35,7 @@ fn it_is_read_from_where_the_application_seeks() {
     stage.consumer.seek(&of(0), SeekTo::Beginning).unwrap();
     stage.wait(Duration::from_secs(1));
     // Fetched, and of no use any more.
-    stage.consumer.seek(&of(0), SeekTo::Offset(2)).unwrap();
+    stage.consumer.seek(&of(0), SeekTo::offset(2)).unwrap();
     stage.run();
     assert_eq!(stage.values(), ["c"]);
     stage.consumer.seek(&of(0), SeekTo::End).unwrap();
@@ -59,7 +59,7 @@ fn what_is_paused_is_not_given_out_before_it_is_resumed() {
 fn an_offset_that_is_gone_is_no_place_to_stay() {
     for (reset, exception) in [("earliest", None), ("none", Some("OffsetOutOfRangeException"))] {
         let mut stage = assigned(&[("auto.offset.reset", reset)]);
-        stage.consumer.seek(&of(0), SeekTo::Offset(9)).unwrap();
+        stage.consumer.seek(&of(0), SeekTo::offset(9)).unwrap();
         stage.run();
         // What was refused rests before it is asked again.
         stage.wait(Duration::from_secs(2));
@@ -75,7 +75,7 @@ fn an_offset_that_is_gone_is_no_place_to_stay() {
 fn what_a_new_leader_does_not_have_is_found_out() {
     for (reset, exception) in [("earliest", None), ("none", Some("LogTruncationException"))] {
         let mut stage = assigned(&[("auto.offset.reset", reset)]);
-        stage.consumer.seek(&of(0), SeekTo::Offset(1)).unwrap();
+        stage.consumer.seek(&of(0), SeekTo::offset(1)).unwrap();
         stage.run();
         assert_eq!(stage.values(), ["b", "c"]);
         stage.logs.clear();
@@ -123,7 +123,7 @@ fn the_end_of_a_quiet_partition_is_learned_though_its_session_has_told_it() {
     let lag = |stage: &Stage| stage.consumer.assignment().map(|(.., lag)| lag).collect::<Vec<_>>();
     // The first answer is to what was asked before the seek.
     let mut stage = assigned(&[]);
-    stage.consumer.seek(&of(0), SeekTo::Offset(3)).unwrap();
+    stage.consumer.seek(&of(0), SeekTo::offset(3)).unwrap();
     (0..2).for_each(|_| stage.wait(Duration::from_secs(1)));
     assert_eq!(lag(&stage), [Some(0)]);
     // It is given up and taken again while a fetch waits, so that the session never forgets it.
