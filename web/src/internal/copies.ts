@@ -11,10 +11,17 @@ export class Copies extends Changing {
 
   constructor(
     private readonly door: ClusterDoor,
-    private readonly original: ClusterOptions,
+    private original: ClusterOptions,
     private readonly notices: Notices,
   ) {
     super();
+  }
+
+  /** The cluster runs in memory from here on, and has none. */
+  leaveStorage(): void {
+    this.original = { ...this.original, storage: 'memory' };
+    this.names = [];
+    this.changed();
   }
 
   async look(): Promise<void> {
@@ -24,7 +31,7 @@ export class Copies extends Changing {
     // Where storage does not answer, none has come or gone.
     const all = await this.door.list().catch(() => this.names);
     const names = all.filter(name => name.startsWith(original) && /^(-copy-\d+)+$/.test(name.slice(original.length)));
-    if (names.join() === this.names.join()) return;
+    if (names.join() === this.names.join() || this.original.storage === 'memory') return;
     this.names = names;
     this.changed();
   }

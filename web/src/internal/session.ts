@@ -127,6 +127,7 @@ export class Session extends Changing {
   /** For who gets no storage, and at their wish only. It stays so until the page is loaded again. */
   async startInMemory(): Promise<void> {
     this.#options = this.options = { ...this.options, storage: 'memory' };
+    this.copies.leaveStorage();
     await this.start();
   }
 

@@ -157,6 +157,18 @@ describe.each(BROWSERS)('in %s', (browserName, start) => {
     expect(await tab.look(ALL_BYTES, 'shared')).toEqual(before);
   });
 
+  test('the keyboard keeps its place where a copy is open elsewhere', async () => {
+    await tab.look(`globalThis.elsewhere = await ottla.cluster.constructor.start({ name: 'default-copy-1' })`);
+    await tab.show('storage');
+    await tab.has('#copies .copy', 'default-copy-1');
+    await tab.tabTo('#copies .copy');
+    await tab.driver.press('Enter');
+    await tab.has('.notice', 'Another tab has that copy open');
+    const isKept = await tab.look(`return root.activeElement?.matches('#copies .copy')`);
+    await tab.look('await elsewhere.stop()');
+    expect(isKept).toBe(true);
+  });
+
   test('a copy that a closed tab has left is shown, and deleted', async () => {
     await tab.show('storage');
     await tab.has('#copies');

@@ -168,6 +168,19 @@ test('who has chosen memory stays there over a reset, and what is stored is not 
   expect([door.started.map(({ options }) => options.storage), door.deleted]).toEqual([['memory', 'memory'], []]);
 });
 
+test('who has chosen memory has no copy to go on with, which would end what is there', async () => {
+  const door = new FakeDoor();
+  await door.start({ open: 'copy' });
+  door.refusals.push(new FakeError('no-storage'));
+  const { session } = await started(door);
+  await session.copies.look();
+  await session.startInMemory();
+  const { cluster } = session;
+  await session.startCopy('default-copy-1');
+  expect(session.cluster).toBe(cluster);
+  expect(session.copies.names).toEqual([]);
+});
+
 test('a file that is refused leaves the cluster as it was', async () => {
   const { session, door } = await started();
   door.refusals.push(new FakeError('bad-file', 'no ottla.json'));

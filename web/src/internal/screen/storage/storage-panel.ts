@@ -105,7 +105,7 @@ export class StoragePanel extends Screen {
     if (others.length === 0) return nothing;
     const buttons = (name: string) =>
       html`<p class="buttons">
-        <button class="small copy" ?disabled=${isBusy} @click=${() => this.session.startCopy(name)}>${text('in-use.earlier', { name })}</button>
+        <button class="small copy" aria-disabled=${isBusy} @click=${() => this.session.startCopy(name)}>${text('in-use.earlier', { name })}</button>
         <button class="small danger" ?disabled=${isBusy} @click=${() => this.#deleteCopy(name)}>${text('storage.copy.delete', { name })}</button>
       </p>`;
     return html`<p class="quiet-words">${text('storage.copies')}</p>
