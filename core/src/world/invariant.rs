@@ -242,7 +242,7 @@ impl Invariants {
                 self.expect(now, result);
             }
         }
-        let result = self.replication.check_in_sync(servers, |server| self.damage.is_on(server));
+        let result = self.replication.check_in_sync(servers, |server, id| self.damage.reaches(server, id));
         self.expect(now, result);
         self.letting_go.settle();
         let result = self.exchanges.settle(now, servers);

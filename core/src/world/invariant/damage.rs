@@ -3,7 +3,12 @@
 use std::sync::Arc;
 
 use super::{ghost::log_in, index_of};
-use crate::{ids::TopicPartition, log::layout, sorted::SortedSet, world::server::Server};
+use crate::{
+    ids::TopicPartition,
+    log::layout::{self, METADATA_TOPIC},
+    sorted::SortedSet,
+    world::server::Server,
+};
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Damage {
@@ -36,7 +41,37 @@ impl Damage {
         log_in(server, id).is_some_and(|log| self.is_in(server, log.directory()))
     }
 
+    /// It is in the log, or in that of the metadata, by which its broker keeps it.
+    pub fn reaches(&self, server: &Server, id: TopicPartition) -> bool {
+        self.is_in_log(server, id) || self.is_in(server, &layout::partition_dir(METADATA_TOPIC, 0))
+    }
+
     pub fn is_on(&self, server: u32) -> bool {
         self.damaged.iter().any(|(damaged, _)| *damaged == server)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{
+        time::Instant,
+        world::{World, scenario::Scenario},
+    };
+
+    /// R1: all of a partition's replicas are in sync again after a loss of power.
+    #[test]
+    fn a_replica_is_sound_again_beside_a_damaged_log_of_another_partition() {
+        let text = "ottla 1\nbrokers 3\nvoters 3\nreplicas 3\ntopics 1\npartitions 2\nrow append\nwork send poll\n\
+            config min.insync.replicas=1\nduration 30s\nat 6s power off 3 for 100ms\n";
+        let kept = ["stays-0-1", "stays-0-0", "__cluster_metadata-0"].map(|dir| {
+            let mut world = World::new(Scenario::parse(text).expect("it is a scenario"));
+            world.run_until(Instant::from_millis(5_000));
+            world.invariants.on_damaged(2, &format!("{dir}/{:020}.log", 0));
+            world.run_until(Instant::from_millis(25_000));
+            let (topic, _) = world.invariants.topics.iter().find(|(_, name)| *name == "stays-0").expect("its id");
+            world.invariants.replication.must_keep(TopicPartition { topic: *topic, partition: 0 })
+        });
+        assert_eq!(kept, [true, false, false]);
     }
 }

@@ -143,8 +143,12 @@ impl ReplicationGhost {
         self.touched.insert((id, index_of(server)));
     }
 
-    /// R2, R5, R6, R9 of what was touched since. `is_damaged`: of a server, whose replicas stay suspect.
-    pub fn check_in_sync(&mut self, servers: &[Server], is_damaged: impl Fn(u32) -> bool) -> Checked {
+    /// R2, R5, R6, R9 of what was touched since. `is_damaged`: of a replica, which stays suspect.
+    pub fn check_in_sync(
+        &mut self,
+        servers: &[Server],
+        is_damaged: impl Fn(&Server, TopicPartition) -> bool,
+    ) -> Checked {
         if self.touched.is_empty() {
             return Ok(());
         }
@@ -153,7 +157,9 @@ impl ReplicationGhost {
             in_sync::check_joined(servers, joined)?;
             let end = self.committed.get(&id).map_or(0, |committed| committed.end);
             let server = |replica: &BrokerId| replica.0 as u32 - 1;
-            let is_sound = |each: &BrokerId| in_sync::is_back(servers, id, *each, end) && !is_damaged(server(each));
+            let is_sound = |each: &BrokerId| {
+                in_sync::is_back(servers, id, *each, end) && !is_damaged(&servers[server(each) as usize], id)
+            };
             if is_sound(&replica) {
                 self.losses.clear(id, server(&replica));
             }

@@ -83,10 +83,7 @@ impl World {
                 self.mood(server).is_gone = true;
                 self.servers[server as usize].is_replaced = true;
             }
-            Fault::Blocked { server, duration } => {
-                let mood = self.mood(server);
-                (mood.is_gone, mood.blocked_until) = (true, now + duration);
-            }
+            Fault::Blocked { server, duration } => self.block(server, now + duration),
             Fault::MemoryOnly { server, room } => self.keep_in_memory(server, room),
             Fault::AtCall { server, call, way } => _ = self.mood(server).at_call.insert(call, way),
         }
@@ -94,6 +91,15 @@ impl World {
 
     fn mood(&mut self, server: u32) -> &mut StorageMood {
         &mut self.servers[server as usize].storage
+    }
+
+    fn block(&mut self, server: u32, until: Instant) {
+        let mood = self.mood(server);
+        mood.is_gone = true;
+        if std::mem::replace(&mut mood.blocked_until, until) > until {
+            // A start may wait for the end of the block before.
+            self.schedule.push(until, Occurrence::Start { server });
+        }
     }
 
     fn replay(&mut self, visitor: u32, after: Duration) {
@@ -151,6 +157,8 @@ impl World {
             self.hand_to_server(server, Input::Call(NodeCall::Stop));
         } else if found.node.is_none() {
             self.start_after(server, down);
+        } else {
+            found.stopping = found.stopping.map(|before| before.max(down));
         }
     }
 

@@ -52,7 +52,7 @@ impl World {
         self.hand_to_server(index, Input::Call(NodeCall::LimitMemory { request_bytes, hot_bytes }));
     }
 
-    /// A pause is over: what came meanwhile is taken, one in a step, before whatever else is due.
+    /// A pause is over: what came meanwhile is taken, one in a step, before all that comes later.
     pub(super) fn wake(&mut self, index: u32) {
         let server = &mut self.servers[index as usize];
         let Some(input) = server.waiting.pop_front_if(|_| self.now >= server.paused_until) else { return };

@@ -38,6 +38,7 @@
 //! ```
 //! A process that goes down is down for a second where no time is said; what else needs an end says it. Where two faults of a
 //! kind overlap, a process is down and a path is cut until both are over; of the others the later takes the place of the earlier.
+//! A process that has started and does not serve yet is not restarted.
 
 use std::{fmt, time::Duration};
 

@@ -88,6 +88,17 @@ fn the_end_of_a_fault_is_not_the_end_of_the_next() {
 }
 
 #[test]
+fn a_restart_of_who_is_stopping_keeps_it_down_for_longer() {
+    ended("expect serving 1 within 5s\nrestart 1 for 1s; restart 1 for 20s\nwait 10s\nexpect down 1 within 1ms");
+}
+
+#[test]
+fn a_shorter_block_takes_the_place_of_a_longer_one() {
+    let blocked = "block storage 1 for 20s; kill 1 for 1s; wait 2s; block storage 1 for 1s";
+    ended(&format!("create topic t\nproduce t k v\n{blocked}\nexpect serving 1 within 8s"));
+}
+
+#[test]
 fn a_consumer_that_takes_no_bytes_is_answered_at_once() {
     ended("create topic t\nsubscribe t group.id=g fetch.max.bytes=0\nwait 3500ms");
 }
