@@ -184,9 +184,10 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
       const [fetched] = await admin.fetchOffsets({ groupId: 'g', partitions });
       await admin.setOffsets({ groupId: 'g', offsets: [{ ...fetched, offset: 2n }] });
       epochs.push((await admin.fetchOffsets({ groupId: 'g', partitions }))[0].leaderEpoch ?? 'none');
+      epochs.push(await admin.setOffsets({ groupId: 'g', offsets: fetched }).catch(error => error.code));
       await cluster.stop();
       return epochs;`);
-    expect(found).toEqual([0, 0, 0, 'none']);
+    expect(found).toEqual([0, 0, 0, 'none', 'INVALID_REQUEST']);
   });
 
   test('a loop that seeks and breaks off goes on where it has sought', async () => {

@@ -1,7 +1,7 @@
 /** What an administrator asks of topics and groups. */
 
 import type { Clients } from '../../internal/clients.js';
-import { checkNames, checkTopic } from '../../internal/given.js';
+import { checkNames, checkTopic, invalid } from '../../internal/given.js';
 import type { Group, NewTopic, Topic, TopicPartition } from '../types.js';
 import type { PartitionOffset } from './consumer.js';
 
@@ -38,7 +38,10 @@ export class Admin {
 
   /** Where the group goes on. It must have no members. A `leaderEpoch` is left out: `fetchOffsets` gave it with another offset. */
   async setOffsets({ groupId, offsets }: { groupId: string; offsets: PartitionOffset[] }): Promise<void> {
-    await this.#asGroup(groupId, { commit: { offsets: offsets.map(({ leaderEpoch: _, ...offset }) => offset) } });
+    if (!Array.isArray(offsets)) throw invalid('offsets come in an array');
+    await this.#asGroup(groupId, {
+      commit: { offsets: offsets.map(offset => ({ ...offset, leaderEpoch: undefined })) },
+    });
   }
 
   /** By a consumer that is no member. */
