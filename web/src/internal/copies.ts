@@ -11,29 +11,26 @@ export class Copies extends Changing {
 
   constructor(
     private readonly door: ClusterDoor,
-    private original: ClusterOptions,
+    private readonly original: () => ClusterOptions,
     private readonly notices: Notices,
   ) {
     super();
   }
 
-  /** The cluster runs in memory from here on, and has none. */
-  leaveStorage(): void {
-    this.original = { ...this.original, storage: 'memory' };
-    this.names = [];
+  async look(): Promise<void> {
+    const { name: original = 'default' } = this.original();
+    // Where storage does not answer, none has come or gone.
+    const all = this.#isStored ? await this.door.list().catch(() => this.names) : [];
+    const isCopy = (name: string) => name.startsWith(original) && /^(-copy-\d+)+$/.test(name.slice(original.length));
+    const names = this.#isStored ? all.filter(isCopy) : [];
+    if (names.join() === this.names.join()) return;
+    this.names = names;
     this.changed();
   }
 
-  async look(): Promise<void> {
-    const { name: original = 'default', storage } = this.original;
-    // What is stored under its name is another cluster's.
-    if (storage === 'memory') return;
-    // Where storage does not answer, none has come or gone.
-    const all = await this.door.list().catch(() => this.names);
-    const names = all.filter(name => name.startsWith(original) && /^(-copy-\d+)+$/.test(name.slice(original.length)));
-    if (names.join() === this.names.join() || this.original.storage === 'memory') return;
-    this.names = names;
-    this.changed();
+  /** One in memory has none: what is stored under its name is another cluster's. It may move there at any moment. */
+  get #isStored(): boolean {
+    return this.original().storage !== 'memory';
   }
 
   async delete(name: string): Promise<void> {

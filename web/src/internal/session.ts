@@ -79,7 +79,7 @@ export class Session extends Changing {
   ) {
     super();
     this.#options = options;
-    this.copies = new Copies(door, options, this.notices);
+    this.copies = new Copies(door, () => this.options, this.notices);
     this.ready = new Promise(answered => (this.#answered = answered));
     this.live.watch(() => this.#keepSelection());
   }
@@ -127,7 +127,7 @@ export class Session extends Changing {
   /** For who gets no storage, and at their wish only. It stays so until the page is loaded again. */
   async startInMemory(): Promise<void> {
     this.#options = this.options = { ...this.options, storage: 'memory' };
-    this.copies.leaveStorage();
+    void this.copies.look();
     await this.start();
   }
 
