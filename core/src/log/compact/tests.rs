@@ -75,8 +75,7 @@ fn the_last_record_of_each_key_stays_where_it_was() {
 #[test]
 fn a_log_that_was_made_anew_meanwhile_is_not_taken_for_compacted() {
     let mut broker = written();
-    let known = (0, broker.log.committed_end());
-    let mut running = Compaction::begin(&mut broker.world.turn(), &broker.log, &broker.config, known, 10_000).unwrap();
+    let mut running = broker.begin(10_000).unwrap();
     while !running.segments.is_empty() {
         assert_eq!(broker.step(&mut running), Some(Step::Working));
     }
@@ -361,8 +360,7 @@ fn a_cut_within_what_holds_the_place_of_others_goes_by_no_snapshot_from_within_i
 #[test]
 fn it_ends_though_others_keep_storage_busy() {
     let mut broker = written();
-    let known = (0, broker.log.committed_end());
-    let mut running = Compaction::begin(&mut broker.world.turn(), &broker.log, &broker.config, known, 10_000).unwrap();
+    let mut running = broker.begin(10_000).unwrap();
     let bytes = Bytes::from(vec![0; QUEUED_BYTES_MAX as usize + 1]);
     let mut steps = (0..500).map(|_| {
         broker.dir.enqueue([WriteOp::Put { file: "other".into(), bytes: bytes.clone() }], None, false);
@@ -374,8 +372,7 @@ fn it_ends_though_others_keep_storage_busy() {
 #[test]
 fn a_log_that_is_cut_off_meanwhile_is_left_alone() {
     let mut broker = written();
-    let known = (0, broker.log.committed_end());
-    let mut running = Compaction::begin(&mut broker.world.turn(), &broker.log, &broker.config, known, 10_000).unwrap();
+    let mut running = broker.begin(10_000).unwrap();
     let end = broker.log.sealed[1].base_offset();
     truncate(&mut broker.world, &mut broker.dir, &mut broker.log, end);
     let step = running.go_on(&mut broker.world.turn(), &mut broker.dir, &mut broker.log, &broker.config);
@@ -385,8 +382,7 @@ fn a_log_that_is_cut_off_meanwhile_is_left_alone() {
 #[test]
 fn a_file_that_is_cut_while_it_is_loaded_is_not_taken_for_damaged() {
     let mut broker = written();
-    let known = (0, broker.log.committed_end());
-    let mut running = Compaction::begin(&mut broker.world.turn(), &broker.log, &broker.config, known, 10_000).unwrap();
+    let mut running = broker.begin(10_000).unwrap();
     running.go_on(&mut broker.world.turn(), &mut broker.dir, &mut broker.log, &broker.config);
     truncate(&mut broker.world, &mut broker.dir, &mut broker.log, 0);
     assert_eq!(running.on_loaded(&mut broker.dir, Some(&broker.log), Some(&Bytes::new())), Step::Working);
@@ -400,8 +396,7 @@ fn where_memory_ends_before_the_keys_do_the_rest_comes_later() {
         broker.put(&[(&format!("key-{:02}", round % 20), Some("a value that is longer than its key"))], None);
     }
     let latest = broker.latest();
-    let known = (0, broker.log.committed_end());
-    let mut running = Compaction::begin(&mut broker.world.turn(), &broker.log, &broker.config, known, 700).unwrap();
+    let mut running = broker.begin(700).unwrap();
     let to = loop {
         match running.go_on(&mut broker.world.turn(), &mut broker.dir, &mut broker.log, &broker.config) {
             Step::Done(to) => break to,

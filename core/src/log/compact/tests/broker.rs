@@ -104,9 +104,14 @@ impl Broker {
         }
     }
 
-    pub fn compact_with(&mut self, key_bytes: u64, after_each_call: impl Fn(&mut Self)) -> Option<Offset> {
+    /// `None`: it is not worth it.
+    pub fn begin(&mut self, key_bytes: u64) -> Option<Compaction> {
         let known = (self.dir.compacted_to(ID), self.log.last_stable_offset(self.log.committed_end()));
-        let mut running = Compaction::begin(&mut self.world.turn(), &self.log, &self.config, known, key_bytes)?;
+        Compaction::begin(&mut self.world.turn(), &self.log, &self.config, known, key_bytes)
+    }
+
+    pub fn compact_with(&mut self, key_bytes: u64, after_each_call: impl Fn(&mut Self)) -> Option<Offset> {
+        let mut running = self.begin(key_bytes)?;
         loop {
             match self.step(&mut running)? {
                 Step::Working => after_each_call(self),

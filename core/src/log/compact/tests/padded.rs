@@ -17,8 +17,7 @@ fn a_step_is_short_however_well_records_compress() {
     broker.config.segment_bytes = 4 * batch.size() as u32;
     assert!(u64::from(broker.config.segment_bytes) < STEP_BYTES);
     (0..5).for_each(|_| _ = broker.append(batch.clone()));
-    let known = (0, broker.log.committed_end());
-    let mut running = Compaction::begin(&mut broker.world.turn(), &broker.log, &broker.config, known, 10_000).unwrap();
+    let mut running = broker.begin(10_000).unwrap();
     while running.filter.known_to() == 0 {
         assert_eq!(broker.step(&mut running), Some(Step::Working));
     }

@@ -2,11 +2,6 @@
 
 use super::*;
 
-fn begun(broker: &mut Broker) -> Compaction {
-    let known = (0, broker.log.committed_end());
-    Compaction::begin(&mut broker.world.turn(), &broker.log, &broker.config, known, 10_000).unwrap()
-}
-
 /// L11, S4: whether keys are learnt or written, a load is under way or a file about to get its name.
 #[test]
 fn it_goes_on_whenever_segments_go() {
@@ -19,7 +14,7 @@ fn it_goes_on_whenever_segments_go() {
         expected.retain(|(offset, ..)| *offset >= start);
         for at in 0.. {
             let mut broker = written.reopened();
-            let mut running = begun(&mut broker);
+            let mut running = broker.begin(10_000).unwrap();
             if (0..at).any(|_| broker.step(&mut running) != Some(Step::Working)) {
                 assert!(at > 10, "{at} steps");
                 break;
@@ -45,7 +40,7 @@ fn it_goes_on_whenever_segments_go() {
 #[test]
 fn it_is_given_up_when_all_its_segments_go() {
     let mut broker = written();
-    let mut running = begun(&mut broker);
+    let mut running = broker.begin(10_000).unwrap();
     let start = broker.log.active.base_offset();
     broker.log.raise_start(&mut broker.world.turn(), &mut broker.dir, start);
     assert_eq!(broker.step(&mut running), Some(Step::GivenUp { is_damaged: false }));
