@@ -264,11 +264,16 @@ impl Host {
 
     /// `stop`, of one of a cluster.
     pub fn stop_for(self, what: Stop) -> Result<(), Panicked> {
+        self.begin_to_stop(what);
+        if self.served.join() { Ok(()) } else { Err(Panicked) }
+    }
+
+    /// `OfAll` also ends the wait of an earlier `OfOne` for others to take over.
+    pub fn begin_to_stop(&self, what: Stop) {
         self.served.call(match what {
             Stop::OfOne => NodeCall::Stop,
             Stop::OfAll => NodeCall::StopWithAll,
         });
-        if self.served.join() { Ok(()) } else { Err(Panicked) }
     }
 
     /// Ends the broker mid-air, as a crash of its process would. What it gave to storage is there.
@@ -291,7 +296,7 @@ fn attend(
         (None, Err(why)) => _ = writeln!(io::stderr(), "{why}"),
         (None, Ok(())) => {}
     };
-    let mut disconnections = disconnections::Disconnections::default();
+    let mut disconnections = disconnections::Disconnections::new();
     move |answer| match answer {
         NodeAnswer::Ready => {
             door.open();

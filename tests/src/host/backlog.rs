@@ -7,7 +7,7 @@ use std::{
 
 use bytes::Bytes;
 
-use super::connection::Connection;
+use super::{connection::Connection, disconnections::Dropped};
 
 /// Twenty of the largest answers that a consumer asks for by default.
 const BYTES_MAX: u64 = 1 << 30;
@@ -45,6 +45,7 @@ impl Backlog {
         let mut held = Held::default();
         for connection in open {
             if !held.take(connection.unsent().iter()) {
+                Dropped::Unread.say();
                 connection.enter_dead();
             }
         }

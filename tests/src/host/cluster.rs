@@ -48,6 +48,8 @@ pub enum Told {
     Ended(BrokerId, u32),
     /// The same, by a signal to its process.
     Killed(BrokerId, u32),
+    /// The same, by a signal that its process took for the wish of a clean shutdown.
+    Terminated(BrokerId, u32),
 }
 
 pub type OnTold = Arc<dyn Fn(Told) + Send + Sync>;
@@ -137,6 +139,12 @@ impl Cluster {
         self.seats.len()
     }
 
+    /// Brokers of an earlier start that are not of this one, though their log dirs have partitions.
+    pub fn left_out(&self) -> Vec<BrokerId> {
+        let keeping = self.dir.iter().flat_map(ClusterDir::keeping_partitions);
+        keeping.filter(|id| id.0 > i32::from(self.brokers)).collect()
+    }
+
     /// What all that run on threads of this process took so far.
     pub fn cpu_time(&self) -> Duration {
         let running = self.seats.iter().filter_map(|seat| match &seat.state {
@@ -199,7 +207,7 @@ impl Cluster {
         let (id, ended) = match &told {
             Told::Recovering(..) | Told::Ready(_) => return Some(told),
             Told::Stopped(id, _) | Told::CannotStart(id, _) => (id, None),
-            Told::Ended(id, life) | Told::Killed(id, life) => (id, Some(*life)),
+            Told::Ended(id, life) | Told::Killed(id, life) | Told::Terminated(id, life) => (id, Some(*life)),
         };
         let seat = self.seats.get_mut((id.0 - 1) as usize)?;
         let is_news = ended.is_none_or(|life| life == seat.life && matches!(seat.state, State::Up(_)));

@@ -1,6 +1,7 @@
 //! The data directory of several nodes: a log dir for each, and who votes among them.
 
 use std::{
+    collections::BTreeSet,
     fs, io,
     net::SocketAddr,
     path::{Path, PathBuf},
@@ -16,7 +17,7 @@ use ottla_core::{
 };
 use rustix::fd::OwnedFd;
 
-use super::found_voters::{FoundVoters, log_dir_name};
+use super::found_voters::{FoundVoters, keeping_partitions, log_dir_name};
 use crate::{
     java::path_property,
     storage::files::{CannotOpen, lock},
@@ -69,6 +70,11 @@ impl ClusterDir {
     /// Where too many have lost their log dirs: the empty ones could elect one that lacks what was committed.
     pub fn voters(&self, first: &[BrokerId]) -> Result<FoundVoters, CannotOpen> {
         FoundVoters::read(&self.path, first).map_err(|why| CannotOpen { dir: self.path.clone(), why })
+    }
+
+    /// Whose log dirs have some of a topic.
+    pub fn keeping_partitions(&self) -> BTreeSet<BrokerId> {
+        keeping_partitions(&self.path).collect()
     }
 
     /// A node's log dir, with its properties beside it.

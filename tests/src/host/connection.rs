@@ -23,6 +23,7 @@ use tokio::{
 };
 
 use super::{
+    disconnections::Dropped,
     line::{Line, READ_AHEAD_BYTES, UNSENT_BYTES_HIGH, UNSENT_BYTES_MAX},
     low_water::LowWater,
     read_buffer::ReadBuffer,
@@ -212,6 +213,7 @@ impl Connection {
 impl Line for Connection {
     fn write(&self, frame: Frame) {
         if self.unsent_bytes.get() > UNSENT_BYTES_MAX {
+            Dropped::Unread.say();
             return self.enter_dead();
         }
         if self.state.get() == State::Open {

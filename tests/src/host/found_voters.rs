@@ -119,6 +119,10 @@ fn named_in(batch: &Batch) -> Option<Voters> {
     })
 }
 
+pub(super) fn keeping_partitions(data: &Path) -> impl Iterator<Item = BrokerId> {
+    entries(data).filter_map(|dir| FoundDir::read(&dir)).filter(|dir| dir.has_topics).map(|dir| dir.key.id)
+}
+
 pub(super) fn log_dir_name(id: i32, is_broker: bool) -> String {
     format!("{}-{id}", if is_broker { "broker" } else { "controller" })
 }

@@ -111,6 +111,9 @@ fn hear((id, life): (BrokerId, u32), stdout: ChildStdout, child: &SharedChild, o
         }
     }
     let status = child.lock().wait();
-    let is_killed = status.is_ok_and(|status| status.signal().is_some());
-    on_told(if is_killed { Told::Killed(id, life) } else { Told::Ended(id, life) });
+    on_told(match status {
+        Ok(status) if status.signal().is_some() => Told::Killed(id, life),
+        Ok(status) if status.success() => Told::Terminated(id, life),
+        _ => Told::Ended(id, life),
+    });
 }

@@ -24,6 +24,7 @@ use tokio::{
 use super::{
     backlog::Backlog,
     connection::Connection,
+    disconnections::Dropped,
     line::Line,
     neighbours::{End, Neighbour, Neighbours, OpenDoor},
     read_buffer::{ReadBuffer, Withheld},
@@ -72,7 +73,8 @@ impl<Call: 'static> HostTransport<Call> {
     pub async fn accept(&self, listener: TcpListener, kind: Listener) {
         loop {
             match listener.accept().await {
-                Ok((stream, _)) if !self.has_room(kind) || is_needed_for_files(&stream) => {}
+                Ok(_) if !self.has_room(kind) => Dropped::TooMany.say(),
+                Ok((stream, _)) if is_needed_for_files(&stream) => Dropped::NoDescriptor.say(),
                 Ok((stream, peer)) => {
                     let peer = peer.to_string();
                     self.open(stream, |connection| Input::Opened { connection, listener: kind, peer });

@@ -34,7 +34,8 @@ fn connections_leave_descriptors_for_the_log_dir() {
     let dir = tempfile::tempdir().unwrap();
     let mut shell = Command::new("sh");
     shell.args(["-c", "ulimit -n 64; exec \"$@\"", "sh", HOST, "--port", "0"]);
-    let program = Program::spawn(shell.args(["--config", "log.flush.interval.messages=1", "--data"]).arg(dir.path()));
+    shell.args(["--config", "log.flush.interval.messages=1", "--data"]).arg(dir.path());
+    let mut program = Program::spawn(shell.stderr(Stdio::piped()));
     let mut client = program.connect();
     let mut idle: Vec<_> = (0..64).map(|_| std::net::TcpStream::connect(program.address()).unwrap()).collect();
     let last = idle.last_mut().unwrap();
@@ -42,6 +43,10 @@ fn connections_leave_descriptors_for_the_log_dir() {
     assert_eq!(last.read(&mut [0]).unwrap(), 0, "one too many is closed");
     create(&mut client);
     assert_eq!(produce_one(&mut client), 0);
+    let stderr = program.stderr().unwrap();
+    program.stop();
+    let said = std::io::read_to_string(stderr).unwrap();
+    assert!(said.contains("ulimit -n") && said.lines().count() == 1, "{said}");
 }
 
 #[test]

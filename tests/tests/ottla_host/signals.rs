@@ -14,7 +14,7 @@ use ottla_tests::{
     client::{RawClient, now},
     program::Program,
 };
-use rustix::process::Signal;
+use rustix::process::{Pid, Signal, kill_process};
 
 use crate::{HOST, commanded, create, with_unread_answer};
 
@@ -129,6 +129,32 @@ fn no_process_outlives_the_host() {
             std::thread::sleep(Duration::from_millis(5));
         }
     }
+}
+
+/// As a rolling restart does it, and then `pkill`.
+#[test]
+fn sigterm_to_brokers_that_are_processes_is_a_clean_shutdown() {
+    let dir = tempfile::tempdir().unwrap();
+    let mut program =
+        commanded(&["--port", "0", "--brokers", "3", "--processes", "--data", dir.path().to_str().unwrap()]);
+    let brokers = children_of(program.id());
+    kill_process(brokers[0], Signal::TERM).unwrap();
+    assert!(program.next_line().starts_with("stopped "));
+    // Of these two one would wait in vain for others to take over.
+    let begun = Instant::now();
+    brokers[1..].iter().for_each(|broker| kill_process(*broker, Signal::TERM).unwrap());
+    program.signal(Signal::TERM);
+    assert!(program.wait().success());
+    assert!(begun.elapsed() < Duration::from_secs(8), "took {:?}", begun.elapsed());
+}
+
+fn children_of(parent: u32) -> Vec<Pid> {
+    let child = |entry: std::fs::DirEntry| {
+        let status = std::fs::read_to_string(entry.path().join("status")).ok()?;
+        let pid = Pid::from_raw(entry.file_name().to_str()?.parse().ok()?);
+        pid.filter(|_| status.contains(&format!("\nPPid:\t{parent}\n")))
+    };
+    std::fs::read_dir("/proc").unwrap().flatten().filter_map(child).collect()
 }
 
 #[test]

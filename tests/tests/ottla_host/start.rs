@@ -107,6 +107,22 @@ fn a_data_directory_is_for_the_quorum_that_it_was_made_with() {
 }
 
 #[test]
+fn a_broker_that_has_partitions_is_not_left_out_without_a_word() {
+    let dir = tempfile::tempdir().unwrap();
+    let said = |brokers| {
+        let data = dir.path().to_str().unwrap();
+        let mut program = commanded(&["--port", "0", "--voters", "1", "--brokers", brokers, "--data", data]);
+        let stderr = program.stderr().unwrap();
+        program.stop();
+        std::io::read_to_string(stderr).unwrap()
+    };
+    assert_eq!(said("3"), "");
+    std::fs::create_dir(dir.path().join("broker-3/orders-0")).unwrap();
+    let said = said("1");
+    assert!(said.contains("broker-3 has partitions") && said.lines().count() == 1, "{said}");
+}
+
+#[test]
 fn the_only_voter_is_not_started_again_without_its_log_dir() {
     let dir = tempfile::tempdir().unwrap();
     let mut host = Command::new(HOST);

@@ -1,10 +1,10 @@
 //! One broker of a cluster whose other ones are processes too.
 
-use std::{io, process::ExitCode};
+use std::{io, pin::pin, process::ExitCode};
 
 use ottla_tests::host::{Host, Neighbours, Options, Said, Stop};
 
-use crate::{REFUSED, Signals, on_a_thread, say};
+use crate::{REFUSED, Signals, say};
 
 /// The host is gone.
 const ABANDONED: i32 = 1;
@@ -29,15 +29,18 @@ pub async fn serve(options: Options) -> ExitCode {
         Ok(host) => host,
         Err(why) => return refuse(why.to_string()),
     };
-    let what = tokio::select! {
-        _ = signals.terminate.recv() => Stop::OfOne,
-        _ = signals.interrupt.recv() => Stop::OfAll,
-        () = host.ended() => return ExitCode::FAILURE,
-    };
-    match signals.unless_aborted(on_a_thread(move || host.stop_for(what))).await {
-        Ok(()) => ExitCode::SUCCESS,
-        Err(_) => ExitCode::FAILURE,
+    // Both come where every process is sent SIGTERM, and the host then stops all.
+    let (mut ended, mut is_asked) = (pin!(host.ended()), false);
+    loop {
+        let what = tokio::select! {
+            _ = signals.terminate.recv() => Stop::OfOne,
+            _ = signals.interrupt.recv() => Stop::OfAll,
+            () = &mut ended => break,
+        };
+        host.begin_to_stop(what);
+        is_asked = true;
     }
+    if is_asked && host.stop().is_ok() { ExitCode::SUCCESS } else { ExitCode::FAILURE }
 }
 
 /// Nothing is said there. Its end is the host's, however that came, and an orphan would hold its ports and its log dir.

@@ -72,6 +72,11 @@ async fn serve(options: ClusterOptions) -> ExitCode {
     if let Err(code) = started {
         return code;
     }
+    for id in cluster.left_out() {
+        complain(format_args!(
+            "broker-{id} has partitions and is not started: those that no other has stay without a leader"
+        ));
+    }
     let addresses: Vec<String> = cluster.addresses().map(|address| address.to_string()).collect();
     say(&format!("ready {}", addresses.join(",")));
     if let Err(code) = attend(&mut cluster, &mut heard, &mut signals).await {
@@ -107,6 +112,10 @@ async fn all_ready(cluster: &mut Cluster, heard: &mut mpsc::UnboundedReceiver<To
                 say_at = Instant::now() + Duration::from_secs(1);
                 let _ = writeln!(stderr(), "recovering: {} of {} MB", done / 1_000_000, total / 1_000_000);
             }
+            Some(Told::Terminated(id, _)) => {
+                complain(format_args!("broker {id} was stopped"));
+                return Err(ExitCode::FAILURE);
+            }
             Some(Told::Ended(..) | Told::Killed(..)) => {
                 complain(Panicked);
                 return Err(ExitCode::FAILURE);
@@ -139,7 +148,7 @@ async fn attend(
                 return Err(ExitCode::FAILURE);
             }
             Some(Told::Ready(id)) => say(&format!("started {id}")),
-            Some(Told::Stopped(id, Ok(()))) => say(&format!("stopped {id}")),
+            Some(Told::Stopped(id, Ok(())) | Told::Terminated(id, _)) => say(&format!("stopped {id}")),
             Some(Told::Stopped(id, Err(why))) => complain(format_args!("broker {id}: {why}")),
             Some(Told::CannotStart(id, why)) => complain(format_args!("broker {id}: {why}")),
             // Somebody knows the number of its process.
