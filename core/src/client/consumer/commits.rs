@@ -8,7 +8,7 @@ use super::{
 use crate::{
     client::{CallId, ClientError, Question, question::PartitionOffset},
     error::ErrorCode,
-    ids::TopicId,
+    ids::{Offset, TopicId},
     time::Instant,
 };
 
@@ -70,10 +70,18 @@ impl Commits {
     /// The member, which is in `epoch`, gives the partition up.
     pub fn on_given_up(&mut self, of: &NamedPartition, epoch: i32) {
         for commit in self.under_way.iter_mut().chain(&mut self.queue) {
-            if commit.offsets.iter().any(|offset| offset.partition == of.partition && *offset.topic == *of.topic) {
+            if commit.offsets.iter().any(|offset| offset.is(&of.topic, of.partition)) {
                 commit.epoch.get_or_insert(epoch);
             }
         }
+    }
+
+    /// What nobody waits for is not said, nor said again, of a partition that is read again from before it.
+    pub fn take_back(&mut self, of: &NamedPartition, is_read_again: impl Fn(Offset) -> bool) {
+        for commit in self.under_way.iter_mut().chain(&mut self.queue).filter(|commit| commit.call.is_none()) {
+            commit.offsets.retain(|offset| !(offset.is(&of.topic, of.partition) && is_read_again(offset.offset)));
+        }
+        self.queue.retain(|commit| !commit.offsets.is_empty());
     }
 
     /// What it says is not so any more, or is said anew.
@@ -166,7 +174,8 @@ impl Consumer {
         let coordinator = self.membership.coordinator.filter(|_| self.errands.may_begin(Errand::Commit, now))?;
         self.commits.under_way = self.commits.queue.pop_front();
         let (commit, mut member) = (self.commits.under_way.as_ref()?, self.as_member());
-        member.epoch = commit.epoch.unwrap_or(member.epoch);
+        // From who has left, only a group without members takes it.
+        member.epoch = commit.epoch.filter(|_| !member.id.is_empty()).unwrap_or(member.epoch);
         Some(Question::OffsetCommit { coordinator, member, offsets: commit.offsets.clone() })
     }
 
@@ -196,7 +205,8 @@ impl Consumer {
         if is_stale || matches!(why.code(), Some(ErrorCode::IllegalGeneration | ErrorCode::UnknownMemberId)) {
             self.membership.beat_at = now;
         }
-        match (is_stale && failed.epoch.is_none() || self.is_of_coordinator(&why)) && !failed.is_outdated {
+        let may_help = is_stale && failed.epoch.is_none() || self.is_of_coordinator(&why);
+        match may_help && !failed.is_outdated && !failed.offsets.is_empty() {
             true => self.commits.queue.push_front(failed),
             false => self.answer_commit(failed.call, Err(why)),
         }

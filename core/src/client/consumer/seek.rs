@@ -46,12 +46,14 @@ impl Consumer {
         let partition = self.assigned(of)?;
         (partition.lease, partition.leader_epoch) = (lease, -1);
         // What is to be read again is not committed meanwhile.
-        partition.worked_off.take_if(|done| !matches!(place, Place::At(to) if to.offset >= done.offset));
+        let is_read_again = |done: Offset| !matches!(place, Place::At(to) if to.offset >= done);
+        partition.worked_off.take_if(|done| is_read_again(done.offset));
         if !is_by_ids && matches!(place, Place::Reset(_)) {
             // That is looked up by the name, in whichever topic has it now. An offset is of the one that was read.
             partition.topic_id = TopicId::ZERO;
         }
         partition.move_to(place);
+        self.commits.take_back(of, is_read_again);
         Ok(())
     }
 

@@ -118,6 +118,9 @@ impl Consumer {
 
     /// By the application's own word, so no poll tells of it, nor of anything from before.
     fn give_up_all(&mut self, now: Instant) {
+        if self.membership.epoch > 0 {
+            self.partitions.keys().for_each(|of| self.commits.on_given_up(of, self.membership.epoch));
+        }
         self.let_go_of_all();
         self.lost = None;
         self.problem = None;

@@ -43,7 +43,7 @@ pub(super) struct ProducerBatch {
     pub rests: u32,
     pub is_under_way: bool,
     /// A copy of it may be kept, now or later, of which a leader that refuses its sequence does not know: one that was never answered,
-    /// or one in another topic of that name.
+    /// one in another topic of that name, or one within a batch that was split.
     pub may_arrive: bool,
     /// The topic whose leader last failed to acknowledge it, and may have appended it all the same.
     may_be_in: Option<TopicId>,
@@ -154,7 +154,8 @@ impl ProducerBatch {
         use ErrorCode::*;
         self.may_arrive |= self.may_be_in.is_some_and(|before| before != topic);
         let is_untouched = |code| {
-            matches!(code, UnknownTopicId | UnknownTopicOrPartition | OutOfOrderSequenceNumber | UnknownProducerId)
+            matches!(code, UnknownTopicId | UnknownTopicOrPartition | NotEnoughReplicas)
+                || matches!(code, OutOfOrderSequenceNumber | UnknownProducerId)
         };
         if !why.code().is_some_and(is_untouched) {
             self.may_be_in = Some(topic);
@@ -187,6 +188,8 @@ impl ProducerBatch {
             reserved_bytes,
             is_closed: true,
             is_under_way: false,
+            // A leader that has the whole knows neither half as its duplicate.
+            may_arrive: self.may_arrive || self.may_be_in.is_some(),
             stamp,
             problem: None,
             ..*self

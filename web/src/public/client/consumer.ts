@@ -254,7 +254,10 @@ export class Consumer implements AsyncDisposable {
     return this.messages();
   }
 
-  /** All up to the message that is being read, that one too; or these. Rejects where they are somebody else's by now. */
+  /**
+   * All up to the message that is being read, that one too; or these. Rejects where it has lost its place in the group.
+   * As in Kafka, a member may name any partition, also one that it has handed over: commit those before `revoked` returns.
+   */
   async commitOffsets(offsets?: PartitionOffset[]): Promise<void> {
     // Nobody else waits for the coordinator.
     const [kept] = await this.#inTurn(async () => [

@@ -151,6 +151,22 @@ fn what_is_to_be_read_again_is_not_committed_meanwhile() {
 }
 
 #[test]
+fn a_commit_of_its_own_accord_is_not_tried_again_for_what_is_to_be_read_again() {
+    for (to, expected) in [(1, None), (2, Some(2))] {
+        let mut stage = Stage::member(&[], &[0]);
+        stage.append(0, &["a", "b"]);
+        stage.run();
+        assert_eq!([stage.values(), stage.values()].concat(), ["a", "b"]);
+        stage.refusals = vec![(Errand::Commit, ErrorCode::CoordinatorLoadInProgress); 2];
+        stage.wait(INTERVAL);
+        assert!(stage.consumer.commits.has_own() && committed(&stage).is_none());
+        stage.consumer.seek(&of(0), SeekTo::offset(to)).unwrap();
+        (0..3).for_each(|_| stage.wait(Duration::from_secs(1)));
+        assert_eq!(committed(&stage), expected, "from {to}");
+    }
+}
+
+#[test]
 fn a_commit_does_not_outlive_its_members_place() {
     let refusals = [(Errand::Commit, ErrorCode::StaleMemberEpoch), (Errand::Heartbeat, ErrorCode::FencedMemberEpoch)];
     for order in [[0, 1], [1, 0]] {
@@ -201,6 +217,24 @@ fn a_commit_that_nobody_waits_for_stays_in_the_epoch_in_which_its_partition_was_
     });
     assert_eq!((epochs.collect::<Vec<_>>(), committed(&stage)), (vec![1, 1], None));
     assert!(matches!(stage.consumer.take_answers()[..], [(CallId(1), Err(_))]));
+}
+
+#[test]
+fn a_commit_stays_in_its_epoch_where_its_member_leaves_and_joins_again() {
+    let mut stage = Stage::member(&[("enable.auto.commit", "false")], &[0]);
+    let now = stage.now.monotonic;
+    stage.consumer.commit(now, CallId(1), Some(vec![PartitionOffset::of(&of(0), Position::at(1))]));
+    stage.refusals.push((Errand::Commit, ErrorCode::CoordinatorLoadInProgress));
+    stage.run();
+    stage.consumer.assign(now, Vec::new());
+    stage.run();
+    (stage.assigned, stage.member_epoch) = (Vec::new(), 3);
+    stage.consumer.subscribe(now, Subscription::Topics(vec!["t".into()])).unwrap();
+    assert_eq!((stage.values(), stage.consumer.epoch()), (Vec::<String>::new(), 3));
+    stage.errands();
+    stage.wait(INTERVAL);
+    let is_in_1 = |question: &Question| matches!(question, Question::OffsetCommit { member, .. } if member.epoch == 1);
+    assert!(stage.asked.iter().any(|(_, question)| is_in_1(question)), "{:?}", stage.asked);
 }
 
 /// A member of epoch 1 whose application has just heard that its only partition goes.

@@ -279,6 +279,30 @@ fn a_batch_that_may_be_in_one_topic_is_given_up_where_another_of_that_name_refus
     assert_eq!(stamps(&stage), [(0, 0)]);
 }
 
+#[test]
+fn a_batch_that_too_few_were_in_sync_for_is_in_no_topic() {
+    let mut stage = Stage::new(Script::default());
+    assert_eq!(produce(&mut stage, "one"), kept(0));
+    stage.script.topic_id = [9; 16];
+    stage.script.kept.insert(0, Default::default());
+    for error in [ErrorCode::NotEnoughReplicas, ErrorCode::OutOfOrderSequenceNumber] {
+        stage.script.next(Api::Produce, Reaction::Error(error));
+    }
+    assert_eq!(produce(&mut stage, "two"), kept(0));
+}
+
+/// `max.message.bytes` was lowered after the whole was appended.
+#[test]
+fn halves_of_a_batch_that_may_be_kept_get_no_other_stamp() {
+    use ErrorCode::*;
+    let mut stage = Stage::new(Script::default());
+    for error in [NotEnoughReplicasAfterAppend, MessageTooLarge, OutOfOrderSequenceNumber, OutOfOrderSequenceNumber] {
+        stage.script.next(Api::Produce, Reaction::Error(error));
+    }
+    let refused = vec![Err(OutOfOrderSequenceNumber.into()); 2];
+    assert_eq!(stage.answer_to(Question::Produce(records(&["a", "b"]))), Ok(Reply::Produce(refused)));
+}
+
 /// The first is cut off from its controller, the second had none left and gets some.
 #[test]
 fn brokers_without_producer_ids_are_asked_in_turn() {
