@@ -26,9 +26,12 @@ mod view;
 
 use std::{
     cell::{Cell, Ref, RefCell},
+    pin::pin,
     rc::Rc,
 };
 
+use futures::future::{Either, select};
+use gloo_timers::future::sleep;
 use js_sys::Promise;
 use ottla_core::{effect::Address, ids::BrokerId};
 use ottla_js::error::Refusal;
@@ -57,6 +60,8 @@ use seat::Seat;
 
 /// Tries to start without room, between which the browser tidies up.
 const STARTS_MAX: u32 = 8;
+/// Looks in a row at brokers without room before a try is given up: what their log dirs keep back may do.
+const LOOKS_WITHOUT_ROOM: u32 = 10;
 
 /// What the page wants to hear of.
 pub trait Listener {
@@ -165,7 +170,11 @@ impl Cluster {
         // After each, since the last one would wait for a quorum for ever.
         let check = |_| check_enough(&seats, &emptied);
         let serving = seats.iter().map(async |seat| cluster.serve(seat).await.or_else(check));
-        together::try_all(serving).await.inspect_err(|_| cluster.kill())?;
+        let served = match select(pin!(together::try_all(serving)), pin!(obstacle(&seats, &emptied))).await {
+            Either::Left((served, _)) => served,
+            Either::Right((why, _)) => Err(why),
+        };
+        served.inspect_err(|_| cluster.kill())?;
         together::all(seats.iter().map(|seat| seat.ask(Question::Settled))).await;
         Ok(cluster)
     }
@@ -314,6 +323,20 @@ impl Progress {
             progress.listener.on_recovery(done, total);
         })
     }
+}
+
+/// Ends once brokers that have recovered would wait for a quorum for ever.
+async fn obstacle(seats: &[Rc<Seat>], emptied: &[i32]) -> Refusal {
+    let mut without_room = 0;
+    while without_room < LOOKS_WITHOUT_ROOM {
+        sleep(room::LOOK).await;
+        // One whose log dir went offline may have failed to start again.
+        if let Err(why) = check_enough(seats, emptied) {
+            return why;
+        }
+        without_room = if overdrawn::is_out_of_room(seats).await { without_room + 1 } else { 0 };
+    }
+    Refusal::new("no-room", "the browser's storage has no room for the brokers to register")
 }
 
 /// With fewer than most of them there is no quorum. Want of room is told first: for that a start knows a remedy.

@@ -108,7 +108,7 @@ impl Cluster {
             });
             snapshot.await
         };
-        together::try_all(self.storages().await?.into_iter().zip(1..).map(snapshot)).await?;
+        together::all_ok(self.storages().await?.into_iter().zip(1..).map(snapshot)).await?;
         Ok(JsValue::UNDEFINED)
     }
 }

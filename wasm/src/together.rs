@@ -13,7 +13,12 @@ pub async fn all<T>(work: impl IntoIterator<Item = impl Future<Output = T>>) -> 
     done
 }
 
-/// The same, until one fails: then the others are dropped.
+/// The same, or the first one's error of those that have failed.
+pub async fn all_ok<T, E>(work: impl IntoIterator<Item = impl Future<Output = Result<T, E>>>) -> Result<Vec<T>, E> {
+    all(work).await.into_iter().collect()
+}
+
+/// The same, until one fails: then the others are dropped. Not for work on a database, whose requests would call what is freed.
 pub async fn try_all<T, E>(work: impl IntoIterator<Item = impl Future<Output = Result<T, E>>>) -> Result<Vec<T>, E> {
     let (work, mut results): (Vec<_>, Vec<_>) = work.into_iter().map(|one| (one, None)).unzip();
     let mut boxed = Vec::<LocalBoxFuture<'_, Result<(), ()>>>::new();

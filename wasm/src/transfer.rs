@@ -76,7 +76,7 @@ impl Import {
         }
         let shelf = before.spare().await.map_err(Refusal::of_opening)?;
         let databases = shelf.databases(brokers);
-        let storages = together::try_all(databases.iter().map(|name| IdbStorage::begin_filling(name))).await;
+        let storages = together::all_ok(databases.iter().map(|name| IdbStorage::begin_filling(name))).await;
         let storages = storages.map_err(Refusal::of_opening)?;
         Ok(Self { storages, state: RefCell::default(), staged: RefCell::new(Some(Staged { shelf, lock })) })
     }

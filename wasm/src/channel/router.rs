@@ -5,7 +5,6 @@
 
 use std::{
     cell::RefCell,
-    future::poll_fn,
     rc::Rc,
     task::{Context, Poll, Waker},
     time::Duration,
@@ -15,6 +14,7 @@ use futures::{
     StreamExt,
     channel::{mpsc, oneshot},
 };
+use gloo_timers::future::sleep;
 use ottla_core::{effect::Address, sorted::SortedMap};
 use ottla_js::value::{from_js, to_js};
 use serde::{Deserialize, Serialize};
@@ -22,6 +22,10 @@ use wasm_bindgen::{JsCast, JsValue, prelude::Closure};
 use web_sys::{MessageChannel, MessageEvent, MessagePort};
 
 use super::{CONNECTIONS_MAX, Wire, line::Lines};
+
+/// How long a dial waits for a link that is cut. A broker has given it up by then, and made another.
+const CUT_PATIENCE: Duration = Duration::from_secs(3);
+const CUT_LOOK: Duration = Duration::from_millis(100);
 
 /// No host's name: where those are asked for that this instance does not know.
 const ELSEWHERE: &str = "";
@@ -111,11 +115,19 @@ impl Router {
         Incoming(receiver)
     }
 
-    /// `None`: nobody listens there, or too many wait to be taken.
+    /// `None`: nobody listens there, too many wait to be taken, or the link stays cut.
     pub async fn dial(&self, address: &Address) -> Option<Wire> {
         // Asked and answered: both ways have to be open.
         let is_cut = || self.is_cut(&self.own, &address.host) || self.is_cut(&address.host, &self.own);
-        poll_fn(|context| if is_cut() { self.wait(context) } else { Poll::Ready(()) }).await;
+        // Not by `wait`, which would keep each of those who have given up until the link is mended.
+        let mut waited = Duration::ZERO;
+        while is_cut() {
+            if waited >= CUT_PATIENCE {
+                return None;
+            }
+            sleep(CUT_LOOK).await;
+            waited += CUT_LOOK;
+        }
         match self.shared.connect(&self.own, address) {
             Ok(wire) => wire,
             Err(NotHere) => self.dial_beyond(address).await,

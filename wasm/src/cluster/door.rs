@@ -75,7 +75,7 @@ pub(super) async fn open(options: &StartOptions, staged: Option<Staged>) -> Resu
     };
     let (shelf, size) = Shelf::find(name, named).await?;
     let databases = shelf.databases(options.check_size(size.or(options.brokers).unwrap_or(BROKERS))?);
-    together::try_all(databases.iter().map(|database| let_go(database))).await?;
+    together::all_ok(databases.iter().map(|database| let_go(database))).await?;
     let opened = IdbStorage::open_all(&databases, durability(options)).await.map_err(Refusal::of_opening)?;
     let storages = opened.into_iter().map(|opened| opened.map(PageStorage::Idb).map_err(Refusal::of_opening));
     Ok(Opened { shelf, storages: storages.collect(), lock: Some(lock) })
@@ -102,12 +102,12 @@ pub(super) async fn discard(copy: Staged) {
 }
 
 pub async fn delete_all(databases: &[String]) -> Result<(), StorageError> {
-    together::all(databases.iter().map(|name| IdbStorage::delete(name))).await.into_iter().collect()
+    together::all_ok(databases.iter().map(|name| IdbStorage::delete(name))).await.map(drop)
 }
 
 /// Fills them as one: before the last is finished, none counts.
 async fn fill_all(databases: &[String], sources: &[MemoryStorage]) -> Result<(), StorageError> {
-    let targets = together::try_all(databases.iter().map(|name| IdbStorage::begin_filling(name))).await?;
+    let targets = together::all_ok(databases.iter().map(|name| IdbStorage::begin_filling(name))).await?;
     for (target, source) in targets.iter().zip(sources) {
         fill(target, source).await?;
     }
@@ -135,7 +135,7 @@ async fn snapshot(options: &StartOptions) -> Result<Vec<MemoryStorage>, Refusal>
         Some(source) => in_memory(&source).await,
         None => Ok(MemoryStorage::default()),
     };
-    together::try_all(sources.into_iter().map(read)).await.map_err(|why| Refusal::new("cannot-open", why.detail))
+    together::all_ok(sources.into_iter().map(read)).await.map_err(|why| Refusal::new("cannot-open", why.detail))
 }
 
 /// The storage of every broker, of which fewer than half may be lost. One that is there and cannot be read is not passed over:

@@ -117,7 +117,8 @@ impl Cluster {
         let on_recovery = Progress::new(1, &home.listener).of(0);
         let (process, found) = home.start(seat.id, storage, &[], on_recovery).await?;
         let missing = committed.zip(found.as_ref()).and_then(|(committed, found)| committed.missing_in(found));
-        if let Some(missing) = missing {
+        // The recovery of one that was refused has written an epoch, which would pass.
+        if let Some(missing) = missing.or(seat.is_lost.get().then(|| "the database was emptied".to_owned())) {
             return Err(self.lose(seat, missing).await);
         }
         // Wanted or not: it is this one that knows what the next has to find.

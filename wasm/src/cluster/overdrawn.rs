@@ -84,7 +84,7 @@ impl Cluster {
 }
 
 /// Whether the browser has no room for most brokers. One that has ended does not say so (`Seat::figures`).
-async fn is_out_of_room(seats: &[Rc<Seat>]) -> bool {
+pub(super) async fn is_out_of_room(seats: &[Rc<Seat>]) -> bool {
     let figures = together::all(seats.iter().map(|seat| seat.figures())).await;
     figures.iter().filter(|figures| figures.is_out_of_room()).count() * 2 > seats.len()
 }

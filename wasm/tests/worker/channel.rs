@@ -264,6 +264,17 @@ async fn what_is_sent_over_a_link_that_is_cut_arrives_once_it_is_mended() {
     }
 }
 
+/// A broker dials again and again.
+#[wasm_bindgen_test]
+async fn a_dial_over_a_link_that_stays_cut_ends() {
+    let (middle, one, _server) = apart().await;
+    middle.set_faults(vec![LinkFault { from: "one".to_owned(), to: "two".to_owned(), fault: Fault::Cut }]);
+    while !one.of("two").is_cut_from("one") {
+        settle().await;
+    }
+    assert!(one.dial(&address_of("two")).await.is_none());
+}
+
 #[wasm_bindgen_test]
 async fn what_is_sent_over_a_slow_link_comes_late_and_in_order() {
     let (middle, one, server) = apart().await;

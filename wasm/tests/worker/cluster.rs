@@ -234,6 +234,20 @@ async fn a_database_that_vanished_is_not_gone_on_with() {
     cluster.kill();
 }
 
+/// It would vote without what it has helped to commit (decision 37).
+#[wasm_bindgen_test]
+async fn a_database_that_was_emptied_is_refused_however_often_it_is_tried() {
+    let cluster = start(&fresh("emptied-twice").await).await;
+    cluster.stop_broker(2).await.expect("it stops");
+    let database = "ottla-emptied-twice.2";
+    IdbStorage::delete(database).await.expect("nobody has it open");
+    IdbStorage::open(database, Durability::Relaxed).await.expect("an empty one").close();
+    for _ in 0..3 {
+        assert_eq!(cluster.start_broker(2).await.err().map(|why| why.code), Some("gone"));
+    }
+    cluster.kill();
+}
+
 /// Storage of before there were clusters in the page: it has one broker, and keeps it.
 #[wasm_bindgen_test]
 async fn a_cluster_keeps_the_number_of_brokers_that_it_was_made_with() {

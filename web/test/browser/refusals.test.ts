@@ -111,4 +111,25 @@ describe.each(BROWSERS)('in %s', (browserName, startBrowser) => {
       return result;`);
     expect(found).toEqual({ why: 'no-space', missing: [] });
   });
+
+  test('W01: a cluster starts by the room that it kept back, where it runs out of it after its recovery', async () => {
+    const found = await tab.look<object>(`${PRELUDE}
+      const faults = (${INSTALL_FAULTS})();
+      await Cluster.delete('late');
+      const start = () => withoutWorker(() => Cluster.start({ name: 'late' }));
+      let cluster = await start();
+      await cluster.createTopic({ name: 't', partitions: 1 });
+      await send(cluster, 0, 5);
+      await cluster.stop();
+      const put = IDBObjectStore.prototype.put;
+      IDBObjectStore.prototype.put = function (value, key) {
+        if (!faults.hit && String(key).endsWith('quorum-state')) faults.arm('overdrawn', 1);
+        return put.call(this, value, key);
+      };
+      cluster = await start();
+      const result = { hit: faults.hit, missing: await missing(cluster) };
+      await cluster.stop();
+      return result;`);
+    expect(found).toEqual({ hit: 'put', missing: [] });
+  });
 });
