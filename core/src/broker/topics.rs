@@ -154,6 +154,10 @@ impl Topics {
             let moved = self.partitions.set_peers(turn, peers_of(&self.catalog, image, &self.dir));
             self.touched.extend(moved);
         }
+        if is_placed && !was_placed {
+            // First: a change may make a log whose folder one of them has, and would lose its files with that one's.
+            self.remove_strays(turn);
+        }
         for change in changes {
             self.carry_out_one(turn, change);
         }
@@ -171,16 +175,16 @@ impl Topics {
         self.touch_all();
     }
 
-    /// All that was decided before this run of the broker is known: what storage has beside it goes, and what is to be here
-    /// and is not is made. Before, the log tells of topics that have gone since, whose names others may have.
+    /// All that was decided before this run of the broker is known: what is to be here and is not is made.
+    /// Before, the log tells of topics that have gone since, whose names others may have.
     fn begin_placed(&mut self, turn: &mut Turn<'_>) {
-        self.remove_strays(turn);
         let topics: Vec<Topic> = self.catalog.topics().cloned().collect();
         topics.iter().for_each(|topic| self.create_partitions(turn, topic, 0));
         let here: Vec<TopicPartition> = self.partitions.iter().map(Partition::id).collect();
         here.into_iter().for_each(|id| self.on_placed(turn, id));
     }
 
+    /// What storage has beside all that was decided before this run of the broker.
     fn remove_strays(&mut self, turn: &mut Turn<'_>) {
         let is_stray = |partition: &&Partition| !self.catalog.is_here(partition.id());
         let strays: Vec<TopicPartition> = self.partitions.iter().filter(is_stray).map(Partition::id).collect();

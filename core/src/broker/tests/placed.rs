@@ -5,6 +5,7 @@ use crate::{
     controller::image::{Image, PartitionRegistration, ResourceKind},
     decider::Decided,
     ids::*,
+    log::DirState,
     record::internal::metadata::*,
 };
 
@@ -51,6 +52,23 @@ fn who_begins_anew_leads_nothing_by_what_was_decided_for_it_before() {
     image.apply(&registered(4, false), 4);
     assert!(!follow(&image, 4, Some(4)));
     assert!(follow(&image, 5, Some(4)));
+}
+
+/// R1: the topic was made anew while the broker was down, and it hears of that together with its registration.
+#[test]
+fn a_log_that_is_removed_at_a_start_takes_no_files_of_its_successor() {
+    let mut broker = TestBroker::new();
+    let stray = broker.with_topic("t", 1, &[]);
+    broker.append(stray, 0, &[1, 2, 3]);
+    // As a member finds it: the log is there, and its topic not known.
+    broker.topics.catalog = TestBroker::new().topics.catalog;
+    broker.topics.enter_cluster();
+    broker.turn(|topics, turn| topics.follow(turn, &member().1, 3, Some(0)));
+    for time in [4, 5] {
+        broker.append(PARTITION.topic, 0, &[time]);
+    }
+    let log = broker.topics.partitions.get(PARTITION).unwrap().log();
+    assert_eq!((broker.topics.dir.state(), log.committed_end()), (DirState::Online, 2));
 }
 
 /// R12.
