@@ -14,6 +14,7 @@
 
 mod elect;
 mod election_state;
+mod fetch_size;
 mod follow;
 mod lead;
 mod links;
@@ -30,7 +31,6 @@ mod voters;
 
 use std::{collections::VecDeque, time::Duration};
 
-use self::links::{Links, RETRY_BACKOFF};
 pub use self::{
     election_state::ElectionState,
     links::AskId,
@@ -44,6 +44,10 @@ pub use self::{
     role::Role,
     snapshot::SnapshotPiece,
     voters::{ReplicaKey, Voters},
+};
+use self::{
+    fetch_size::FetchSize,
+    links::{Links, RETRY_BACKOFF},
 };
 use crate::{
     error::ErrorCode,
@@ -100,6 +104,7 @@ pub enum Act {
         request: RequestId,
         standing: Standing,
         from: Offset,
+        bytes_max: u32,
         high_watermark: Offset,
     },
     /// Answer a FetchSnapshot with the snapshot's bytes from `position` on, as many as fit.
@@ -108,6 +113,7 @@ pub enum Act {
         standing: Standing,
         snapshot: LogPosition,
         position: u64,
+        bytes_max: u32,
     },
     /// Keep a piece beside the log (`on_snapshot_stored`). The last one makes the snapshot whole, which then takes the
     /// log's place (`is_fetching`, `on_snapshot_loaded`).
@@ -179,6 +185,7 @@ pub struct Quorum {
     /// vote, to itself neither.
     is_abstaining: bool,
     links: Links,
+    fetch_size: FetchSize,
     /// Whom it asked last, as an observer that looks for the leader.
     asked: Option<BrokerId>,
     /// Of the election state: what was said since waits until it is durable.
@@ -213,6 +220,7 @@ impl Quorum {
             led_in: state.epoch,
             is_abstaining: false,
             links: Links::default(),
+            fetch_size: FetchSize::default(),
             asked: None,
             version: 0,
             durable_version: 0,
@@ -319,11 +327,11 @@ impl Quorum {
                 let said = self.on_end_epoch(scene, epoch, leader, &successors);
                 self.answer(scene, request, said);
             }
-            Question::Fetch { epoch, replica, from, high_watermark } => {
-                self.on_fetch(scene, request, (epoch, replica), from, high_watermark);
+            Question::Fetch { epoch, replica, from, bytes_max, high_watermark } => {
+                self.on_fetch(scene, request, (epoch, replica), (from, bytes_max), high_watermark);
             }
-            Question::FetchSnapshot { epoch, replica, snapshot, position } => {
-                self.on_fetch_snapshot(scene, request, (epoch, replica), (snapshot, position));
+            Question::FetchSnapshot { epoch, replica, snapshot, position, bytes_max } => {
+                self.on_fetch_snapshot(scene, request, (epoch, replica), (snapshot, position, bytes_max));
             }
         }
         self.pursue(scene);
@@ -333,6 +341,7 @@ impl Quorum {
         if !self.links.answered(from, ask) {
             return;
         }
+        self.fetch_size.on_answered(scene.now, ask, self.options.request_timeout);
         if answer.standing.epoch > LEADER_EPOCH_MAX {
             return self.links.rest(from, scene.now + RETRY_BACKOFF);
         }
@@ -397,6 +406,9 @@ impl Quorum {
 
     fn ask(&mut self, scene: &mut Scene<'_>, to: BrokerId, question: Question) {
         let ask = self.links.ask(to, scene.now + self.options.request_timeout);
+        if matches!(question, Question::Fetch { .. } | Question::FetchSnapshot { .. }) {
+            self.fetch_size.on_asked(scene.now, ask);
+        }
         self.say(scene, Act::Ask { to, ask, question });
     }
 

@@ -16,7 +16,8 @@ const READ_BYTES: u32 = 1024 * 1024;
 #[derive(Clone, Debug)]
 pub struct Cutting {
     truncation: Truncation,
-    load: IoId,
+    /// `None`: it has failed.
+    load: Option<IoId>,
     needs: TruncationNeeds,
 }
 
@@ -45,11 +46,26 @@ impl Cutting {
             TruncationNeeds::Batches(range) => dir.load(turn, range),
             TruncationNeeds::Document(file) => dir.load_document(turn, file.clone()),
         };
-        Ok(CutStep::Loading(Box::new(Self { truncation, load, needs })))
+        Ok(CutStep::Loading(Box::new(Self { truncation, load: Some(load), needs })))
     }
 
     pub fn is_loading(&self, io: IoId) -> bool {
-        self.load == io
+        self.load == Some(io)
+    }
+
+    /// For who would rather `try_again` than give up, in place of `on_loaded`. False: it can do without what was loaded.
+    pub fn fail(&mut self) -> bool {
+        self.load.take_if(|_| matches!(self.needs, TruncationNeeds::Batches(_))).is_some()
+    }
+
+    pub fn has_failed(&self) -> bool {
+        self.load.is_none()
+    }
+
+    /// # Errors
+    /// As `go_on`.
+    pub fn try_again(self, turn: &mut Turn<'_>, dir: &mut LogDir, log: &mut Log) -> Result<CutStep, ErrorCode> {
+        Self::go_on(turn, dir, log, self.truncation)
     }
 
     /// Its load ended. `None`: it failed.

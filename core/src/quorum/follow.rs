@@ -29,7 +29,8 @@ impl Quorum {
     fn ask_to_fetch(&mut self, scene: &mut Scene<'_>, to: BrokerId) {
         let (epoch, replica, from) = (self.state.epoch, self.me, self.log.last());
         let high_watermark = self.high_watermark;
-        self.ask(scene, to, Question::Fetch { epoch, replica, from, high_watermark });
+        let bytes_max = self.fetch_size.next(scene.now, self.options.request_timeout);
+        self.ask(scene, to, Question::Fetch { epoch, replica, from, bytes_max, high_watermark });
     }
 
     /// An observer that knows of no leader, or whose leader is silent, asks one after the other who votes or did: whoever it

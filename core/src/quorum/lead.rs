@@ -65,7 +65,7 @@ impl Quorum {
         scene: &mut Scene<'_>,
         request: RequestId,
         (epoch, replica): (LeaderEpoch, ReplicaKey),
-        from: LogPosition,
+        (from, bytes_max): (LogPosition, u32),
         high_watermark: Offset,
     ) {
         if let Err(error) = self.check_leads(epoch) {
@@ -81,7 +81,7 @@ impl Quorum {
         self.note_progress(scene, replica, from.offset);
         let until = scene.now + self.options.fetch_wait;
         let Role::Leader(leader) = &mut self.role else { return };
-        let before = leader.parked.insert(replica.id, ParkedFetch { request, from, high_watermark, until });
+        let before = leader.parked.insert(replica.id, ParkedFetch { request, from, bytes_max, high_watermark, until });
         if let Some(before) = before {
             self.answer_fetch(scene, before);
         }
@@ -158,8 +158,8 @@ impl Quorum {
 
     fn answer_fetch(&mut self, scene: &mut Scene<'_>, fetch: ParkedFetch) {
         let (standing, high_watermark) = (self.standing(), self.told_high_watermark());
-        let act = Act::AnswerFetch { request: fetch.request, standing, from: fetch.from.offset, high_watermark };
-        self.say(scene, act);
+        let ParkedFetch { request, from, bytes_max, .. } = fetch;
+        self.say(scene, Act::AnswerFetch { request, standing, from: from.offset, bytes_max, high_watermark });
     }
 
     /// It leads no more: who waits for records is told.

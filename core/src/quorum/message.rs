@@ -20,38 +20,21 @@ pub struct LogPosition {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Question {
     /// `epoch`: the one it asks to lead; with a pre-vote the one it is in.
-    Vote {
-        epoch: LeaderEpoch,
-        candidate: ReplicaKey,
-        voter: ReplicaKey,
-        last: LogPosition,
-        is_pre_vote: bool,
-    },
+    Vote { epoch: LeaderEpoch, candidate: ReplicaKey, voter: ReplicaKey, last: LogPosition, is_pre_vote: bool },
     /// Somebody leads.
-    BeginQuorumEpoch {
-        epoch: LeaderEpoch,
-        leader: BrokerId,
-        voter: ReplicaKey,
-    },
+    BeginQuorumEpoch { epoch: LeaderEpoch, leader: BrokerId, voter: ReplicaKey },
     /// Somebody leads no more; who is furthest comes first among its successors.
-    EndQuorumEpoch {
-        epoch: LeaderEpoch,
-        leader: BrokerId,
-        successors: Vec<ReplicaKey>,
-    },
+    EndQuorumEpoch { epoch: LeaderEpoch, leader: BrokerId, successors: Vec<ReplicaKey> },
     Fetch {
         epoch: LeaderEpoch,
         replica: ReplicaKey,
         from: LogPosition,
+        /// Of the records in the answer, which has one batch however large.
+        bytes_max: u32,
         high_watermark: Offset,
     },
     /// The snapshot's bytes from `position` on.
-    FetchSnapshot {
-        epoch: LeaderEpoch,
-        replica: ReplicaKey,
-        snapshot: LogPosition,
-        position: u64,
-    },
+    FetchSnapshot { epoch: LeaderEpoch, replica: ReplicaKey, snapshot: LogPosition, position: u64, bytes_max: u32 },
 }
 
 impl Question {

@@ -9,6 +9,7 @@
 
 mod acts;
 mod answers;
+mod failed_loads;
 mod open;
 mod reader;
 mod snapshots;
@@ -20,7 +21,10 @@ use std::collections::VecDeque;
 
 use bytes::Bytes;
 
-use self::{answers::ColdAnswer, open::Loading, reader::LogReader, snapshots::Snapshots, voters::VoterHistory};
+use self::{
+    answers::ColdAnswer, failed_loads::FailedLoads, open::Loading, reader::LogReader, snapshots::Snapshots,
+    voters::VoterHistory,
+};
 pub use self::{
     open::{FoundLog, METADATA_PARTITION},
     snapshots::SnapshotRefused,
@@ -122,6 +126,7 @@ pub struct MetadataLog {
     /// Answers whose bytes are loaded.
     cold: SortedMap<IoId, ColdAnswer>,
     reader: LogReader,
+    failed_loads: FailedLoads,
     snapshots: Snapshots,
     history: VoterHistory,
     told: Vec<Told>,
@@ -221,15 +226,19 @@ impl MetadataLog {
 
     pub fn on_tick(&mut self, turn: &mut Turn<'_>, dir: &mut LogDir) {
         self.return_if_possible(turn, dir);
+        if self.failed_loads.rests_until.is_some_and(|until| until <= turn.now.monotonic) {
+            self.load_again(turn, dir);
+        }
         self.on_change_due(turn.now.monotonic);
         self.step(turn, dir, |quorum, scene| quorum.on_tick(scene));
     }
 
     pub fn next_deadline(&self, now: Instant) -> Option<Instant> {
+        let own = sooner(self.change_due_at(), self.failed_loads.rests_until);
         match &self.state {
-            State::Member(quorum) => sooner(quorum.next_deadline(), self.change_due_at()),
+            State::Member(quorum) => sooner(quorum.next_deadline(), own),
             State::Unavailable { returns: true } => Some(now),
-            _ => self.change_due_at(),
+            _ => own,
         }
     }
 

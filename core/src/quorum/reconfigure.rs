@@ -94,10 +94,7 @@ impl Quorum {
             Role::Unattached(unattached) => {
                 unattached.election_at = may_stand.then_some(unattached.election_at.unwrap_or(election_at));
             }
-            Role::Prospective(_) | Role::Candidate(_) if !may_stand => {
-                let state = self.state;
-                self.enter_unattached(scene, state, None);
-            }
+            Role::Prospective(_) | Role::Candidate(_) if !may_stand => self.give_up(scene),
             Role::Prospective(_) | Role::Candidate(_) => {}
         }
         self.advance_high_watermark(scene);

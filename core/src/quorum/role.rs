@@ -69,6 +69,7 @@ pub struct Progress {
 pub struct ParkedFetch {
     pub request: RequestId,
     pub from: LogPosition,
+    pub bytes_max: u32,
     pub high_watermark: Offset,
     pub until: Instant,
 }

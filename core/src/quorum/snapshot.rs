@@ -39,14 +39,14 @@ impl Quorum {
         scene: &mut Scene<'_>,
         request: RequestId,
         (epoch, replica): (LeaderEpoch, ReplicaKey),
-        (snapshot, position): (LogPosition, u64),
+        (snapshot, position, bytes_max): (LogPosition, u64, u32),
     ) {
         if let Err(error) = self.check_leads(epoch) {
             return self.answer(scene, request, Err(error));
         }
         self.note_heard(scene.now, replica);
         let standing = self.standing();
-        self.say(scene, Act::AnswerSnapshot { request, standing, snapshot, position });
+        self.say(scene, Act::AnswerSnapshot { request, standing, snapshot, position, bytes_max });
     }
 
     /// Who fetches a snapshot has a leader, though it does not get further in the log.
@@ -78,7 +78,8 @@ impl Quorum {
     pub(super) fn fetch_snapshot(&mut self, scene: &mut Scene<'_>, leader: BrokerId, fetch: SnapshotFetch) {
         if !fetch.is_storing && self.links.is_free(leader, scene.now) {
             let (epoch, replica, snapshot, position) = (self.state.epoch, self.me, fetch.snapshot, fetch.position);
-            self.ask(scene, leader, Question::FetchSnapshot { epoch, replica, snapshot, position });
+            let bytes_max = self.fetch_size.next(scene.now, self.options.request_timeout);
+            self.ask(scene, leader, Question::FetchSnapshot { epoch, replica, snapshot, position, bytes_max });
         }
     }
 

@@ -182,8 +182,13 @@ fn a_fetch_from_a_later_epoch_is_refused_and_heeded_of_members_alone() {
         quorum.on_persisted(&mut scene, 2);
         assert!(quorum.is_leader());
         scene.acts.clear();
-        let question =
-            Question::Fetch { epoch: 7, replica: key(asker), from: LogPosition::default(), high_watermark: 0 };
+        let question = Question::Fetch {
+            epoch: 7,
+            replica: key(asker),
+            from: LogPosition::default(),
+            bytes_max: 900,
+            high_watermark: 0,
+        };
         quorum.on_question(&mut scene, RequestId(5), question);
         let standing = Standing { epoch: 1, leader: Some(BrokerId(1)) };
         let answer = Answer { standing, said: Err(ErrorCode::UnknownLeaderEpoch) };
@@ -241,6 +246,20 @@ fn an_answer_about_the_log_before_a_snapshot_is_not_heard() {
     assert!(scene.acts.is_empty(), "{:?}", scene.acts);
 }
 
+/// The record that made it a voter is cut off while it asks who would vote for it. Nobody tells an observer who leads.
+#[test]
+fn who_may_stand_no_more_follows_the_leader_that_it_knows() {
+    let (mut rng, mut acts) = (Rng::new(1), Vec::new());
+    let mut scene = Scene { now: Instant(0), rng: &mut rng, acts: &mut acts };
+    let found = (ElectionState { epoch: 1, leader: Some(BrokerId(2)), voted: None }, LogFacts::default());
+    let mut quorum = Quorum::open(QuorumOptions::default(), key(1), Voters::new([1, 2, 3].map(key)), found, &mut scene);
+    scene.now = scene.now + 10 * SECOND;
+    quorum.on_tick(&mut scene);
+    assert_eq!(quorum.role().name(), "prospective");
+    quorum.set_voters(&mut scene, Voters::new([2, 3].map(key)));
+    assert!(matches!(quorum.role(), Role::Follower(follower) if follower.leader == BrokerId(2)));
+}
+
 fn key(id: i32) -> ReplicaKey {
     ReplicaKey { id: BrokerId(id), directory: DirectoryId([id as u8; 16]) }
 }
@@ -260,7 +279,13 @@ fn leader(scene: &mut Scene<'_>) -> Quorum {
 }
 
 fn fetch(id: i32, offset: Offset) -> Question {
-    Question::Fetch { epoch: 1, replica: key(id), from: LogPosition { epoch: 1, offset }, high_watermark: 0 }
+    Question::Fetch {
+        epoch: 1,
+        replica: key(id),
+        from: LogPosition { epoch: 1, offset },
+        bytes_max: 900,
+        high_watermark: 0,
+    }
 }
 
 /// It says so until an operator changes who votes.
@@ -294,7 +319,7 @@ fn no_question_takes_a_member_to_the_last_epochs() {
     let vote = |epoch| Question::Vote { epoch, candidate: key(2), voter: key(1), last, is_pre_vote: false };
     for epoch in [LEAP_MAX + 1, LEADER_EPOCH_MAX, LeaderEpoch::MAX] {
         let begin = Question::BeginQuorumEpoch { epoch, leader: BrokerId(2), voter: key(1) };
-        let fetch = Question::Fetch { epoch, replica: key(2), from: last, high_watermark: 0 };
+        let fetch = Question::Fetch { epoch, replica: key(2), from: last, bytes_max: 900, high_watermark: 0 };
         for question in [vote(epoch), begin, fetch] {
             scene.acts.clear();
             quorum.on_question(&mut scene, RequestId(1), question);

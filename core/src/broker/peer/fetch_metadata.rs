@@ -11,7 +11,8 @@
 //!   17 directory · 18 the reader's high watermark
 //!
 //! Differs from Kafka
-//! - `max_wait_ms` and `max_bytes` are not heeded: the leader has bounds of its own.
+//! - `max_wait_ms` is not heeded, nor a `max_bytes` above 1 MiB: the leader has bounds of its own.
+//! - A member whose answers do not come in time asks for less, down to 4 KiB. Kafka's asks for the same again.
 //! - A voter fetches from its leader alone. Kafka's asks any voter while it knows or reaches no leader.
 //! - A leader resigns once no majority has fetched for 1.5 fetch time-outs. Among more than three voters Kafka's may lead on for longer.
 
@@ -35,9 +36,8 @@ use crate::{
     },
 };
 
-/// `KafkaRaftClient.MAX_FETCH_WAIT_MS` and `MAX_FETCH_SIZE_BYTES`.
+/// `KafkaRaftClient.MAX_FETCH_WAIT_MS`.
 const WAIT_MS: i32 = 500;
-const BYTES_MAX: i32 = 8 * 1024 * 1024;
 
 /// Whether the request reads the metadata log, among whatever else.
 pub(in crate::broker) fn is_of_metadata_log(request: &FetchRequest) -> bool {
@@ -65,6 +65,7 @@ pub(super) fn question(request: &FetchRequest, member: &Member) -> Result<Questi
         epoch: check_epoch(partition.current_leader_epoch)?,
         replica: ReplicaKey { id: BrokerId(replica), directory },
         from: LogPosition { epoch: partition.last_fetched_epoch, offset: partition.fetch_offset },
+        bytes_max: request.max_bytes.max(0) as u32,
         high_watermark: partition.high_watermark.max(0),
     })
 }
@@ -110,7 +111,7 @@ pub(super) fn response(answer: Answer, leader: Option<&Address>) -> FetchAnswer 
 
 /// The request that asks it, in the latest version.
 pub(super) fn request(question: &Question, member: &Member) -> Option<FetchRequest> {
-    let Question::Fetch { epoch, replica, from, high_watermark } = question else { return None };
+    let Question::Fetch { epoch, replica, from, bytes_max, high_watermark } = question else { return None };
     let mut partition = FetchPartition::default();
     (partition.current_leader_epoch, partition.fetch_offset) = (*epoch, from.offset);
     (partition.last_fetched_epoch, partition.high_watermark) = (from.epoch, or_unknown(*high_watermark));
@@ -120,7 +121,7 @@ pub(super) fn request(question: &Question, member: &Member) -> Option<FetchReque
     let mut request = FetchRequest::default();
     request.cluster_id = Some(StrBytes::from(&*member.cluster_id));
     request.replica_state.replica_id = replica.id.0;
-    (request.max_wait_ms, request.max_bytes, request.topics) = (WAIT_MS, BYTES_MAX, vec![topic]);
+    (request.max_wait_ms, request.max_bytes, request.topics) = (WAIT_MS, *bytes_max as i32, vec![topic]);
     Some(request)
 }
 

@@ -9,7 +9,7 @@
 //! - 1 directory, the leader's address (KIP-853)
 //!
 //! Differs from Kafka
-//! - `max_bytes` is not heeded: the leader has a bound of its own.
+//! - A `max_bytes` above 1 MiB is not heeded: the leader has a bound of its own.
 
 use kafka_wire::{
     FetchSnapshotRequest, FetchSnapshotResponse,
@@ -20,9 +20,6 @@ use kafka_wire_core::StrBytes;
 
 use super::*;
 use crate::quorum::{LogPosition, Said};
-
-/// `KafkaRaftClient.MAX_FETCH_SIZE_BYTES`.
-const BYTES_MAX: i32 = 8 * 1024 * 1024;
 
 pub(super) fn question(request: &FetchSnapshotRequest, member: &Member) -> Result<Question, ErrorCode> {
     member.check_cluster(request.cluster_id.as_deref())?;
@@ -39,6 +36,7 @@ pub(super) fn question(request: &FetchSnapshotRequest, member: &Member) -> Resul
         replica: ReplicaKey { id: BrokerId(request.replica_id), directory },
         snapshot: LogPosition { epoch: snapshot.epoch, offset: snapshot.end_offset },
         position: u64::try_from(partition.position).map_err(|_| ErrorCode::InvalidRequest)?,
+        bytes_max: request.max_bytes.max(0) as u32,
     })
 }
 
@@ -68,7 +66,7 @@ pub(super) fn response(answer: Answer, leader: Option<&Address>, version: i16) -
 
 /// The request that asks it, in the latest version.
 pub(super) fn request(question: &Question, member: &Member) -> Option<FetchSnapshotRequest> {
-    let Question::FetchSnapshot { epoch, replica, snapshot, position } = question else { return None };
+    let Question::FetchSnapshot { epoch, replica, snapshot, position, bytes_max } = question else { return None };
     let mut partition = AskedPartition::default();
     (partition.current_leader_epoch, partition.position) = (*epoch, i64::try_from(*position).ok()?);
     (partition.snapshot_id.epoch, partition.snapshot_id.end_offset) = (snapshot.epoch, snapshot.offset);
@@ -77,7 +75,7 @@ pub(super) fn request(question: &Question, member: &Member) -> Option<FetchSnaps
     (topic.name, topic.partitions) = (METADATA_TOPIC.into(), vec![partition]);
     let mut request = FetchSnapshotRequest::default();
     request.cluster_id = Some(StrBytes::from(&*member.cluster_id));
-    (request.replica_id, request.max_bytes, request.topics) = (replica.id.0, BYTES_MAX, vec![topic]);
+    (request.replica_id, request.max_bytes, request.topics) = (replica.id.0, *bytes_max as i32, vec![topic]);
     Some(request)
 }
 

@@ -87,10 +87,17 @@ fn any_question() -> impl Strategy<Value = Question> {
     let end = (epoch.clone(), leader, prop::collection::vec(any_key(), 0..5))
         .prop_map(|(epoch, leader, successors)| Question::EndQuorumEpoch { epoch, leader, successors });
     let snapshot = (epoch.clone(), any_key(), any_position(), 0..i64::MAX as u64 - 50).prop_map(
-        |(epoch, replica, snapshot, position)| Question::FetchSnapshot { epoch, replica, snapshot, position },
+        |(epoch, replica, snapshot, position)| Question::FetchSnapshot {
+            epoch,
+            replica,
+            snapshot,
+            position,
+            bytes_max: 900,
+        },
     );
-    let fetch = (epoch, any_key(), any_position(), 0..i64::MAX)
-        .prop_map(|(epoch, replica, from, high_watermark)| Question::Fetch { epoch, replica, from, high_watermark });
+    let fetch = (epoch, any_key(), any_position(), 0..i64::MAX).prop_map(|(epoch, replica, from, high_watermark)| {
+        Question::Fetch { epoch, replica, from, bytes_max: 900, high_watermark }
+    });
     prop_oneof![vote, begin, end, fetch, snapshot]
 }
 
@@ -189,8 +196,8 @@ fn errands() -> [Errand; 5] {
         Question::Vote { epoch, candidate: key(1), voter: key(2), last, is_pre_vote: true },
         Question::BeginQuorumEpoch { epoch, leader: BrokerId(1), voter: key(2) },
         Question::EndQuorumEpoch { epoch, leader: BrokerId(1), successors: vec![key(2), key(3)] },
-        Question::Fetch { epoch, replica: key(1), from: last, high_watermark: 4 },
-        Question::FetchSnapshot { epoch, replica: key(1), snapshot: last, position: 3 },
+        Question::Fetch { epoch, replica: key(1), from: last, bytes_max: 900, high_watermark: 4 },
+        Question::FetchSnapshot { epoch, replica: key(1), snapshot: last, position: 3, bytes_max: 900 },
     ];
     questions.map(|question| Errand::Quorum(AskId(1), question))
 }
@@ -397,8 +404,13 @@ fn a_piece_lies_within_its_snapshot() {
 
 #[test]
 fn a_high_watermark_that_is_not_known_is_minus_one_on_the_wire() {
-    let question =
-        Question::Fetch { epoch: 3, replica: key(1), from: LogPosition { epoch: 2, offset: 9 }, high_watermark: 0 };
+    let question = Question::Fetch {
+        epoch: 3,
+        replica: key(1),
+        from: LogPosition { epoch: 2, offset: 9 },
+        bytes_max: 900,
+        high_watermark: 0,
+    };
     let request = fetch_metadata::request(&question, &member(1)).unwrap();
     assert_eq!(request.topics[0].partitions[0].high_watermark, -1);
     assert_eq!(fetch_metadata::question(&request, &member(2)), Ok(question));

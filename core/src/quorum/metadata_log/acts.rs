@@ -43,11 +43,11 @@ impl MetadataLog {
             Act::Persist { state, version } => self.persist(dir, state, version),
             Act::Ask { to, ask, question } => self.told.push(Told::Ask { to, ask, question }),
             Act::Answer { request, answer } => self.told.push(Told::Answer { request, answer }),
-            Act::AnswerFetch { request, standing, from, high_watermark } => {
-                self.answer_fetch(turn, dir, (request, standing), (from, high_watermark));
+            Act::AnswerFetch { request, standing, from, bytes_max, high_watermark } => {
+                self.answer_fetch(turn, dir, (request, standing), (from, bytes_max), high_watermark);
             }
-            Act::AnswerSnapshot { request, standing, snapshot, position } => {
-                self.answer_snapshot(turn, dir, (request, standing), (snapshot, position));
+            Act::AnswerSnapshot { request, standing, snapshot, position, bytes_max } => {
+                self.answer_snapshot(turn, dir, (request, standing), (snapshot, position, bytes_max));
             }
             Act::StoreSnapshot { piece } => self.store_snapshot(turn, dir, piece),
             Act::OpenEpoch { epoch, voters, granting } => self.open_epoch(turn, dir, epoch, (&voters, &granting)),
@@ -120,7 +120,7 @@ impl MetadataLog {
         }
     }
 
-    fn on_cut_step(&mut self, turn: &mut Turn<'_>, dir: &mut LogDir, step: Result<CutStep, ErrorCode>) {
+    pub(super) fn on_cut_step(&mut self, turn: &mut Turn<'_>, dir: &mut LogDir, step: Result<CutStep, ErrorCode>) {
         match step {
             Ok(CutStep::Done(end)) => {
                 self.history.truncate(end);
@@ -135,7 +135,10 @@ impl MetadataLog {
 
     /// A load ended. `None`: it failed.
     pub fn on_loaded(&mut self, turn: &mut Turn<'_>, dir: &mut LogDir, io: IoId, bytes: Option<&Bytes>) {
-        if let Some(cutting) = self.cut.take_if(|cutting| cutting.is_loading(io)) {
+        if bytes.is_none() && self.cut.as_mut().is_some_and(|cutting| cutting.is_loading(io) && cutting.fail()) {
+            self.on_load_failed(turn, dir);
+        } else if let Some(cutting) = self.cut.take_if(|cutting| cutting.is_loading(io)) {
+            self.failed_loads.on_loaded();
             let step = cutting.on_loaded(turn, dir, &mut self.log, bytes);
             self.on_cut_step(turn, dir, step);
             self.perform(turn, dir);

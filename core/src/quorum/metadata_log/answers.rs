@@ -33,9 +33,10 @@ impl MetadataLog {
         turn: &mut Turn<'_>,
         dir: &mut LogDir,
         (request, standing): (RequestId, Standing),
-        (from, high_watermark): (Offset, Offset),
+        (from, bytes_max): (Offset, u32),
+        high_watermark: Offset,
     ) {
-        let said = match self.log.read(from, self.log.log_end_offset(), READ_BYTES, true) {
+        let said = match self.log.read(from, self.log.log_end_offset(), bytes_max.clamp(1, READ_BYTES), true) {
             Ok(Read::Hot(frame)) => fetched(&frame, high_watermark),
             Ok(Read::Cold(range)) => {
                 let io = dir.load(turn, &range);
@@ -53,14 +54,15 @@ impl MetadataLog {
         turn: &mut Turn<'_>,
         dir: &mut LogDir,
         (request, standing): (RequestId, Standing),
-        (snapshot, position): (LogPosition, u64),
+        (snapshot, position, bytes_max): (LogPosition, u64, u32),
     ) {
         let said = match self.snapshots.size_of(snapshot) {
             None => Err(ErrorCode::SnapshotNotFound),
             Some(size) if position >= size => Err(ErrorCode::PositionOutOfRange),
             Some(size) => {
                 let file = layout::checkpoint(snapshot.offset, snapshot.epoch);
-                let io = dir.load_part(turn, file, position, u64::from(READ_BYTES).min(size - position));
+                let len = u64::from(bytes_max.clamp(1, READ_BYTES)).min(size - position);
+                let io = dir.load_part(turn, file, position, len);
                 let what = What::Snapshot { snapshot, size, position };
                 self.cold.insert(io, ColdAnswer { request, standing, what });
                 return;

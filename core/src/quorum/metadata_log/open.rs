@@ -84,6 +84,7 @@ impl MetadataLog {
             cut: None,
             cold: SortedMap::new(),
             reader: LogReader::default(),
+            failed_loads: Default::default(),
             snapshots: Snapshots::new(snapshots),
             history: VoterHistory::default(),
             told: Vec::new(),

@@ -22,7 +22,6 @@ pub(super) struct LogReader {
     next: Offset,
     snapshot: Option<(LogPosition, u64, SnapshotParser)>,
     load: Option<(IoId, Option<ColdRange>)>,
-    has_failed: bool,
 }
 
 impl LogReader {
@@ -99,6 +98,9 @@ fn values(batch: &Batch) -> Result<Vec<Bytes>, BatchError> {
 impl MetadataLog {
     /// Reads on as far as memory has it, and has the rest loaded.
     pub(super) fn read_on(&mut self, turn: &mut Turn<'_>, dir: &mut LogDir) {
+        if self.failed_loads.rests_until.is_some() {
+            return;
+        }
         while self.reader.load.is_none() && self.cut.is_none() && !matches!(dir.state(), DirState::Offline(_)) {
             let below = match &self.state {
                 State::Loading(_) => self.log.log_end_offset(),
@@ -138,16 +140,14 @@ impl MetadataLog {
     /// What was loaded for it; `None`: the load failed.
     pub(super) fn on_read(&mut self, turn: &mut Turn<'_>, dir: &mut LogDir, bytes: Option<&Bytes>) {
         let Some((_, range)) = self.reader.load.take() else { return };
-        let is_read = match (range, bytes) {
-            (Some(range), Some(bytes)) => self.on_cold_batches(&range, bytes.clone()),
-            (None, Some(bytes)) => self.on_snapshot_bytes(bytes),
-            // Its file may have gone since, with what lay below the log's start.
-            (_, None) => !std::mem::replace(&mut self.reader.has_failed, true),
+        let Some(bytes) = bytes else { return self.on_load_failed(turn, dir) };
+        self.failed_loads.on_loaded();
+        let is_read = match range {
+            Some(range) => self.on_cold_batches(&range, bytes.clone()),
+            None => self.on_snapshot_bytes(bytes),
         };
-        match is_read {
-            true => self.reader.has_failed &= bytes.is_none(),
-            false if matches!(dir.state(), DirState::Offline(_)) => {}
-            false => return self.enter_ended("the metadata log or its snapshot is damaged".to_owned()),
+        if !is_read && !matches!(dir.state(), DirState::Offline(_)) {
+            return self.enter_ended("the metadata log or its snapshot is damaged".to_owned());
         }
         self.read_on(turn, dir);
     }

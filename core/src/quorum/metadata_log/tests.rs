@@ -109,6 +109,15 @@ fn an_observer_whose_disk_is_slow_gets_past_a_snapshot() {
     }
 }
 
+/// A MiB would take five times the request time-out.
+#[test]
+fn a_member_behind_a_slow_link_catches_up() {
+    let (mut net, _, away) = behind_a_snapshot(LARGE);
+    net.slow_link(away, 100_000);
+    net.run_for(60 * SECOND);
+    net.expect_converged("in smaller pieces");
+}
+
 /// What a leader sends is looked at before it takes the place of a log: of a damaged snapshot nothing is applied, and the next
 /// one is taken.
 #[test]
@@ -164,6 +173,26 @@ fn a_tail_that_nobody_else_has_is_cut_off() {
         net.run_for(10 * SECOND);
         net.expect_converged("the tail is gone");
         assert!(net.cuts() > 0);
+    }
+}
+
+#[test]
+fn loads_that_fail_for_a_while_end_no_member_that_reads_its_log_or_cuts_it() {
+    for is_cutting in [false, true] {
+        let mut net = Net::new(4, 3, Trouble::default());
+        net.run_for(4 * SECOND);
+        let member = net.leader().expect("one leads");
+        net.cut_off(member);
+        net.run_for(10 * SECOND);
+        net.lose_power(member);
+        if is_cutting {
+            net.run_for(5 * SECOND);
+        }
+        net.fail_loads(member, 9);
+        net.heal();
+        net.run_for(20 * SECOND);
+        net.expect_converged("storage gives it again");
+        assert!(net.cuts() > 0 && !net.has_failing_loads(member));
     }
 }
 

@@ -354,7 +354,7 @@ impl Net {
                     self.send(member, to, Event::Question { to, from: member, life, ask, question });
                 }
                 Act::Answer { request, answer } => self.answer(member, request, answer),
-                Act::AnswerFetch { request, standing, from, high_watermark } => {
+                Act::AnswerFetch { request, standing, from, high_watermark, .. } => {
                     let records = self.read(member, from);
                     let said = Ok(Said::Fetched { high_watermark, records });
                     self.answer(member, request, Answer { standing, said });

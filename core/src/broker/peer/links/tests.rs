@@ -135,7 +135,10 @@ fn begin(ask: u64) -> Errand {
 
 fn fetch(ask: u64) -> Errand {
     let replica: ReplicaKey = member(1).key;
-    Errand::Quorum(AskId(ask), Question::Fetch { epoch: 3, replica, from: LogPosition::default(), high_watermark: 0 })
+    Errand::Quorum(
+        AskId(ask),
+        Question::Fetch { epoch: 3, replica, from: LogPosition::default(), bytes_max: 900, high_watermark: 0 },
+    )
 }
 
 #[test]

@@ -52,6 +52,10 @@ struct Member {
     is_storage_due: bool,
     /// What each call of its storage takes longer than others'.
     slowness: Duration,
+    /// Of the answers that it gets.
+    bytes_per_second: u64,
+    /// So many of its next loads fail.
+    failing_loads: u32,
 }
 
 pub struct Net {
@@ -111,6 +115,8 @@ impl Net {
             asked: SortedMap::new(),
             is_storage_due: false,
             slowness: Duration::ZERO,
+            bytes_per_second: u64::MAX,
+            failing_loads: 0,
         };
         let mut net = Self {
             voters,
@@ -183,6 +189,10 @@ impl Net {
 
     pub fn slow_storage(&mut self, member: usize, by: Duration) {
         self.members[member].slowness = by;
+    }
+
+    pub fn slow_link(&mut self, member: usize, bytes_per_second: u64) {
+        self.members[member].bytes_per_second = bytes_per_second;
     }
 
     pub fn heal(&mut self) {
@@ -302,6 +312,7 @@ impl Net {
     fn on_storage(&mut self, member: usize) {
         self.members[member].is_storage_due = false;
         self.members[member].world.now.monotonic = self.now;
+        self.fail_if_a_load(member);
         let input = self.members[member].world.perform();
         self.turn(member, |turn, dir, meta| match input {
             Some(Input::Committed { io }) => {
@@ -477,7 +488,16 @@ impl Net {
             return;
         }
         let most = if self.rng.below(1_000) < self.trouble.late { 5_000_000 } else { 3_000 };
-        let takes = 200 + self.rng.below(most);
+        let bytes = match &event {
+            Happening::Answer { answer: Answer { said: Ok(Said::Fetched { records, .. }), .. }, .. } => {
+                records.bytes.len()
+            }
+            Happening::Answer { answer: Answer { said: Ok(Said::SnapshotFetched { bytes, .. }), .. }, .. } => {
+                bytes.len()
+            }
+            _ => 0,
+        };
+        let takes = 200 + self.rng.below(most) + bytes as u64 * 1_000_000 / self.members[to].bytes_per_second;
         self.after(takes, event);
     }
 }

@@ -160,7 +160,7 @@ fn nobody_hears_of_an_epoch_whose_commit_fails() {
     assert_eq!((log.standing().epoch, log.durable().epoch), (1, 0));
     log.take_told();
     let from = LogPosition { epoch: 0, offset: 0 };
-    let fetch = Question::Fetch { epoch: 0, replica: key(1), from, high_watermark: 0 };
+    let fetch = Question::Fetch { epoch: 0, replica: key(1), from, bytes_max: 900, high_watermark: 0 };
     log.on_question(&mut world.turn(), dir, RequestId(7), fetch);
     dir.issue(&mut world.turn());
     world.disk.capacity = Some(0);
@@ -257,4 +257,22 @@ fn a_damaged_snapshot_ends_the_member() {
         disk.damage(&file, |bytes| *bytes.last_mut().unwrap() ^= 1);
     });
     assert!(matches!(&told[..], [Told::Fatal(why)] if why.contains("damaged")), "{told:?}");
+}
+
+#[test]
+fn a_log_that_cannot_be_read_for_seconds_ends_the_member() {
+    let mut world = World::new(1);
+    let (log, dir) = &mut member(&mut world, 1);
+    serve(&mut world, log, dir);
+    let (log, dir) = &mut member(&mut world, 1);
+    let began = world.now.monotonic;
+    for _ in 0..10 {
+        assert_eq!(log.take_told(), []);
+        world.now.monotonic = log.next_deadline(began).unwrap_or(began);
+        log.on_tick(&mut world.turn(), dir);
+        let Some(Input::Loaded { io, .. }) = world.perform() else { panic!("nothing is loaded") };
+        log.on_loaded(&mut world.turn(), dir, io, None);
+    }
+    assert!(matches!(&log.take_told()[..], [Told::Fatal(why)] if why.contains("cannot be read")));
+    assert_eq!(world.now.monotonic.since(began).as_secs(), 4);
 }

@@ -1,12 +1,32 @@
 //! What a test does to a member's disk, and finds there.
 
 use super::{Happening, Net};
-use crate::{effect::StorageErrorKind, log::tests::world::Fault};
+use crate::{
+    effect::{Effect, StorageErrorKind},
+    log::tests::world::Fault,
+};
 
 impl Net {
     pub fn fail_next_commit(&mut self, member: usize) {
         let world = &mut self.members[member].world;
         world.fault = Some((world.calls, Fault::Definite(StorageErrorKind::Aborted)));
+    }
+
+    /// Of a member that runs: not those of a recovery.
+    pub fn fail_loads(&mut self, member: usize, count: u32) {
+        self.members[member].failing_loads = count;
+    }
+
+    pub(super) fn fail_if_a_load(&mut self, member: usize) {
+        let found = &mut self.members[member];
+        if found.failing_loads > 0 && matches!(found.world.next_call(), Some(Effect::Load { .. })) {
+            found.failing_loads -= 1;
+            found.world.fault = Some((found.world.calls, Fault::Definite(StorageErrorKind::Aborted)));
+        }
+    }
+
+    pub fn has_failing_loads(&self, member: usize) -> bool {
+        self.members[member].failing_loads > 0
     }
 
     pub fn has_file(&self, member: usize, ending: &str) -> bool {
