@@ -7,7 +7,7 @@
 
 use std::{collections::VecDeque, time::Duration};
 
-use crate::{error::ErrorCode, ids::*, record::BatchHeader, time::Instant};
+use crate::{config::topic::TOPIC_NAME_BYTES_MAX, error::ErrorCode, ids::*, record::BatchHeader, time::Instant};
 
 /// Beyond them the oldest is forgotten.
 const REFUSED_MAX: usize = 1_000;
@@ -25,7 +25,8 @@ pub(super) struct Sender {
 
 impl Sender {
     pub fn of(header: &BatchHeader, topic: &[u8], partition: PartitionIndex) -> Self {
-        let topic = twox_hash::XxHash32::oneshot(0, topic);
+        // P3: a request names it once, however long, and this is asked for each of its partitions.
+        let topic = twox_hash::XxHash32::oneshot(0, &topic[..topic.len().min(TOPIC_NAME_BYTES_MAX + 1)]);
         Self { producer: (header.producer_id, header.producer_epoch), topic, partition }
     }
 }

@@ -30,6 +30,8 @@ use crate::{
 /// With more bytes than this waiting for storage, Produces stay in the request queue: it fills, and reading stops. Until then others pass
 /// them, or a slow disk would cost members their sessions; some of those write too, so at twice as much none does.
 const QUEUED_BYTES_MAX: u64 = 64 * 1024 * 1024;
+/// With more bytes than this being loaded, clients' Fetches stay there. A load goes on when its connection has ended (P3).
+const LOADING_BYTES_MAX: u64 = 128 * 1024 * 1024;
 
 /// What every slot works on, and when that is done.
 #[derive(Clone, Debug, Default)]
@@ -53,18 +55,24 @@ impl Handlers {
             self.slots.resize(count, None);
         }
         let is_resting = topics.dir.queued_bytes() > 2 * QUEUED_BYTES_MAX;
+        let is_loading_much = topics.dir.loading_bytes() > LOADING_BYTES_MAX;
         // P1: a connection that has a Produce in hand has nothing but Produces.
         let may_go = |request: &Request| match request.ask.api {
             Api::Produce => !is_storage_behind(topics),
+            Api::Fetch if is_loading_much && request.ask.listener == Listener::Client => false,
             _ => !unanswered.holds_up(request.ask),
         };
-        for (slot, handler) in self.slots.iter_mut().take(count).zip(0..) {
-            if slot.is_some() || is_resting {
+        for handler in 0..count {
+            if self.slots[handler].is_some() || is_resting {
                 continue;
             }
             let Some(request) = queue.take_first(may_go) else { break };
-            turn.note(Event::RequestDequeued { request: request.ask.request, handler });
-            *slot = Some((now + stages.handle.draw(turn.rng), request));
+            turn.note(Event::RequestDequeued { request: request.ask.request, handler: handler as _ });
+            // P1: none is done before an earlier one of its connection.
+            let earlier =
+                self.slots.iter().flatten().filter(|(_, other)| other.ask.connection == request.ask.connection);
+            let due = earlier.map(|(due, _)| *due).fold(now + stages.handle.draw(turn.rng), Instant::max);
+            self.slots[handler] = Some((due, request));
         }
     }
 

@@ -19,6 +19,9 @@ use crate::{
     sorted::SortedMap,
 };
 
+/// A sign and ten digits.
+const BROKER_NAME_BYTES_MAX: usize = 11;
+
 /// All edits of one resource, which are made together or not at all.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ConfigAlteration {
@@ -126,7 +129,8 @@ impl Draft<'_> {
         if name.is_empty() {
             return Ok(());
         }
-        let Ok(id) = name.parse::<i32>() else {
+        // P3: each spelling is a resource of its own, as in Kafka.
+        let Some(id) = name.parse::<i32>().ok().filter(|_| name.len() <= BROKER_NAME_BYTES_MAX) else {
             let why = format!("Node id must be an integer, but it is: {name}");
             return Err(Refused::new(ErrorCode::InvalidRequest, why));
         };

@@ -32,7 +32,8 @@ impl<A> Controller<A> {
         }
         let mut draft = self.draft();
         let altered = proposals.iter().map(|proposal| {
-            check(&draft.image, broker, proposal)?;
+            // P3: by both, so that a request has one record at most for each partition.
+            [self.end(), &draft.image].into_iter().try_for_each(|image| check(image, broker, proposal))?;
             let mut edit = draft.edit(proposal.id).ok_or(ErrorCode::UnknownTopicOrPartition)?;
             edit.in_sync = proposal.in_sync.iter().map(|replica| replica.broker).collect();
             edit.is_recovering = proposal.is_recovering;

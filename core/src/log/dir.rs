@@ -110,8 +110,10 @@ pub struct LogDir {
     owed_metadata: SortedSet<TopicPartition>,
     /// The clean-shutdown marker is queued: nothing of the dir's own follows it.
     is_closing: bool,
-    /// Loads in flight and the bytes they asked for.
+    /// Loads in flight and the bytes that each counts as.
     loads: SortedMap<IoId, u64>,
+    /// Their sum.
+    loading_bytes: u64,
     hot: HotBudget,
     room: Room,
     /// The directory of every log here.
@@ -159,6 +161,7 @@ impl LogDir {
             owed_metadata: SortedSet::new(),
             is_closing: false,
             loads: SortedMap::new(),
+            loading_bytes: 0,
             hot: HotBudget::default(),
             room: Room::default(),
             names: SortedMap::new(),
@@ -322,7 +325,7 @@ impl LogDir {
     /// `None`: a load failed. That is no failure of the dir (its file may have been removed meanwhile), unless storage is
     /// gone. Or a read-only dir found that there is no room yet, which takes nothing along.
     pub fn on_failed(&mut self, turn: &mut Turn<'_>, io: IoId, why: StorageError) -> Option<CommitOutcome> {
-        if self.loads.remove(&io).is_some() {
+        if self.end_load(io) {
             turn.note(Event::LoadFailed { io, why: why.kind });
             if why.kind != StorageErrorKind::Gone || matches!(self.state, DirState::Offline(_)) {
                 return None;

@@ -269,6 +269,11 @@ impl FetchSessions {
         }
     }
 
+    /// What `on_parked` was told of its latest request.
+    pub fn parked(&self, session: i32) -> Option<Ticket> {
+        self.sessions.get(&session)?.parked
+    }
+
     /// Partitions of which there may be something to tell, in order of service. `None`: the session has gone on, or is gone.
     pub fn due(&self, session: i32, epoch: i32) -> Option<Vec<(FetchKey, FetchPosition)>> {
         self.sessions.get(&session).filter(|session| session.epoch == epoch).map(Session::due)

@@ -76,6 +76,25 @@ fn batches_that_left_memory_are_loaded_and_all_come() {
     assert_eq!(read_back(&mut broker), (0..100).map(value).collect::<Vec<_>>());
 }
 
+/// P3.
+#[test]
+fn readers_that_leave_at_once_have_no_more_loaded_than_a_bound() {
+    let dir = DirOptions { hot_bytes_max: 0, ..DirOptions::default() };
+    let mut broker = with_topic(NodeOptions { dir, ..options() });
+    (0..10).for_each(|_| _ = broker.ask(1, &produce(1, -1, &"x".repeat(900_000))));
+    let much = frames::fetch(9, FetchFrom { bytes_max: 8 << 20, ..from(0) });
+    broker.hold();
+    for reader in 2..100 {
+        broker.open(reader);
+        broker.send(reader, &much);
+        broker.hang_up(reader);
+    }
+    assert!((16..20).contains(&broker.held()), "{} loads", broker.held());
+    broker.send(1, &much);
+    broker.release();
+    assert!(!values(&fetched(&mut broker, 1).unwrap()).is_empty());
+}
+
 /// P1: the load's answer comes while the broker stops.
 #[test]
 fn a_clean_stop_answers_a_fetch_that_waits_for_storage() {

@@ -53,6 +53,19 @@ fn produces_follow_each_other_and_keep_their_order() {
     assert_eq!(read_back(&mut broker), ["0", "1", "2", "3", "4", "5"]);
 }
 
+/// P1.
+#[test]
+fn a_handler_that_is_quicker_does_not_change_the_order_of_produces() {
+    let stages = StageTimes { handle: Span { min: 50, max: 2_000 }, ..StageTimes::default() };
+    let storage = with_topic(options()).storage;
+    let mut broker = Driven::start(Node::new(NodeOptions { stages, ..limited(IN_HAND) }), storage.clone());
+    broker.open(1);
+    let values = Vec::from_iter((0..20).map(|number| number.to_string()));
+    values.iter().for_each(|value| broker.send(1, &produce(5, -1, value)));
+    (0..100).for_each(|_| broker.wait(1));
+    assert_eq!(read_back(&mut Driven::start(Node::new(options()), storage)), values);
+}
+
 /// As in Kafka its batch is kept all the same.
 #[test]
 fn a_request_whose_connection_went_away_in_a_handler_waits_for_nothing() {

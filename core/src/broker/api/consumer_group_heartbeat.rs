@@ -26,6 +26,7 @@
 //! - A static member may join again under its own member id, as when an answer was lost; Kafka says UNRELEASED_INSTANCE_ID.
 //! - A member that subscribes to nothing changes nothing for the others. Kafka's range assignor may then give them nothing.
 //! - A group has 10,000 members at most, and a coordinator as many groups.
+//! - A member that says to have more than 100,000 partitions is told INVALID_REQUEST.
 //! - A member with more than 4 KiB of metadata is GROUP_MAX_SIZE_REACHED where this broker's members would have more than 64 MiB
 //!   together.
 //! - A classic group can become a consumer group in its first rebalance; Kafka says UNKNOWN_SERVER_ERROR.
@@ -56,6 +57,7 @@ use crate::{
     error::ErrorCode,
     ids::*,
     turn::Turn,
+    wire::limits::ARRAY_ELEMENTS_MAX,
 };
 
 /// The first version in which every member has chosen its id.
@@ -106,7 +108,10 @@ pub(in crate::broker) fn refused(code: i16) -> ConsumerGroupHeartbeatResponse {
 fn check(ask: Ask, request: &ConsumerGroupHeartbeatRequest) -> Result<(), Refusal> {
     let is_empty = |text: &Option<StrBytes>| text.as_ref().is_some_and(|text| text.trim().is_empty());
     let epoch = request.member_epoch;
+    let owned = request.topic_partitions.iter().flatten().map(|topic| topic.partitions.len());
     let why = match epoch {
+        // P3: at four bytes each, one request has millions, and to put those in order takes many seconds.
+        _ if owned.sum::<usize>() > ARRAY_ELEMENTS_MAX => "TopicPartitions has too many partitions.",
         _ if request.member_id.trim().is_empty() && (ask.version >= OWN_ID_FROM || epoch != 0) => {
             "MemberId can't be empty."
         }
@@ -169,4 +174,28 @@ fn response(beaten: &Beaten, interval_ms: u32) -> ConsumerGroupHeartbeatResponse
         assignment
     });
     response
+}
+
+#[cfg(test)]
+mod tests {
+    use kafka_wire::consumer_group_heartbeat_request::TopicPartitions;
+
+    use super::*;
+    use crate::{broker::tests::TestBroker, wire::Api};
+
+    /// P3.
+    #[test]
+    fn partitions_are_bounded_for_all_topics_together() {
+        let mut request = ConsumerGroupHeartbeatRequest::default();
+        (request.group_id, request.member_id, request.member_epoch) = ("g".into(), "m".into(), 1);
+        for (count, expected) in [(50_000, Ok(())), (50_001, Err(ErrorCode::InvalidRequest))] {
+            let mut topic = TopicPartitions::default();
+            topic.partitions = (0..count).collect();
+            request.topic_partitions = Some(vec![topic; 2]);
+            TestBroker::new().ask((Api::ConsumerGroupHeartbeat, 1), &request, |_, _, ask, request| {
+                assert_eq!(check(ask, &request).map_err(|refusal| refusal.error), expected);
+                Handled::Silent
+            });
+        }
+    }
 }

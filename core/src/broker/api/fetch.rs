@@ -20,8 +20,8 @@
 //!   serve consumers too, up to where they know that records are committed.
 //!
 //! Versions
-//! - 5 log start offset · 7 sessions · 9 current leader epoch · 11 rack · 12 flexible, last fetched epoch · 13 topic ids
-//! - 15 replica state · 16 node endpoints · 17 replica directory · 18 high watermark of the reader
+//! - 5 log start offset · 6 KAFKA_STORAGE_ERROR, before that NOT_LEADER_OR_FOLLOWER · 7 sessions · 9 current leader epoch · 11 rack
+//! - 12 flexible, last fetched epoch · 13 topic ids · 15 replica state · 16 node endpoints · 17 replica directory · 18 high watermark of the reader
 //!
 //! Differs from Kafka
 //! - A replica that has not heard of its leader yet, or not for `replica.lag.time.max.ms`, serves no consumers: they ask the leader again.
@@ -38,10 +38,11 @@
 //! - Partitions are told in the order in which they were asked for; Kafka has those it does not know last.
 //! - A partition that a session's reader names with another leader epoch is told again, though nothing of it has changed.
 //! - Who names a topic by more than 249 bytes gets no session, and loses the one that it has.
+//! - A request that waits is refused as soon as a later one of its session comes. In Kafka it goes on waiting first.
 
 mod read;
 
-use std::time::Duration;
+use std::{sync::Arc, time::Duration};
 
 use kafka_wire::{
     FetchRequest,
@@ -260,11 +261,19 @@ impl Fetching {
                 told.retain(|(key, at, found)| sessions.is_worth_telling(session, key, told_of(key, at, found)));
             }
         }
-        for (key, _, found) in told {
+        let mut last = None;
+        for (FetchKey { topic, .. }, _, mut found) in told {
+            if self.ask.version <= 5 && found.error == Some(ErrorCode::KafkaStorageError) {
+                found.error = Some(ErrorCode::NotLeaderOrFollower);
+            }
             if let Some(error) = found.error {
                 turn.note(Event::RequestRefused { request: self.ask.request, error });
             }
-            push_told(&mut answer.topics, key, found);
+            match answer.topics.last_mut().filter(|_| last.as_ref().is_some_and(|last| is_same(last, &topic))) {
+                Some(told) => told.partitions.push(found),
+                None => answer.topics.push(told_topic(&topic, found)),
+            }
+            last = Some(topic);
         }
         Handled::Reply(answer.encode(self.ask.correlation, self.ask.version))
     }
@@ -277,13 +286,15 @@ pub(in crate::broker) fn refuse_session(turn: &mut Turn<'_>, ask: Ask, error: Er
     Handled::Reply(answer.encode(ask.correlation, ask.version))
 }
 
-fn push_told(topics: &mut Vec<FetchedTopic>, key: FetchKey, found: FetchedPartition) {
-    let (name, id) = match &key.topic {
+/// P3: the partitions that a request names together share one name, which may be 32 KiB long.
+fn is_same(one: &TopicKey, other: &TopicKey) -> bool {
+    matches!((one, other), (TopicKey::Name(one), TopicKey::Name(other)) if Arc::ptr_eq(one, other)) || one == other
+}
+
+fn told_topic(topic: &TopicKey, first: FetchedPartition) -> FetchedTopic {
+    let (name, id) = match topic {
         TopicKey::Name(name) => (&**name, Uuid::ZERO),
         TopicKey::Id(id) => ("", Uuid::from_bytes(id.0)),
     };
-    match topics.last_mut().filter(|last| last.name.as_bytes() == name.as_bytes() && last.id == id) {
-        Some(last) => last.partitions.push(found),
-        None => topics.push(FetchedTopic { name: StrBytes::from(name), id, partitions: vec![found] }),
-    }
+    FetchedTopic { name: StrBytes::from(name), id, partitions: vec![first] }
 }

@@ -14,6 +14,7 @@
 //! Differs from Kafka
 //! - A broker on its own takes no defaults for all brokers (the broker's empty name).
 //! - In a cluster any broker takes the configs of another; Kafka wants that broker itself to be asked (INVALID_REQUEST).
+//! - In a cluster a broker's id may have zeros in front only up to 11 characters: INVALID_REQUEST.
 //! - Configs that no client sees at work (`flush.ms`, `preallocate`, `index.interval.bytes` …) are kept and change nothing.
 //! - `errors.deadletterqueue.group.enable` is INVALID_CONFIG.
 //! - Client metrics and loggers have no configs: INVALID_REQUEST. A group has its session timeout and its heartbeat interval.

@@ -22,7 +22,7 @@ use crate::{
     error::ErrorCode,
     ids::*,
     log::{ColdRange, Log},
-    purgatory::Purgatory,
+    purgatory::{Purgatory, Ticket},
     replica::{
         Partition,
         fetch_session::{FetchContext, FetchSessions},
@@ -133,7 +133,12 @@ impl FetchWaits {
         ask: Ask,
         mut request: FetchRequest,
     ) -> Handled {
-        let begun = self.sessions.begin(turn.now.monotonic, session_ask(&mut request, ask.version));
+        let asked = session_ask(&mut request, ask.version);
+        let (session, before) = (asked.session, self.sessions.parked(asked.session));
+        let begun = self.sessions.begin(turn.now.monotonic, asked);
+        if let Some(before) = before.filter(|_| self.sessions.parked(session).is_none()) {
+            self.dismiss(turn.now.monotonic, before);
+        }
         let begun = match begun {
             Ok(begun) => begun,
             Err(error) => return refuse_session(turn, ask, error),
@@ -143,6 +148,13 @@ impl FetchWaits {
         }
         let fetching = Fetching::new(turn, &topics.catalog.config, ask, &request, begun);
         self.look(turn, topics, fetching)
+    }
+
+    /// Its session has gone on, so that it can only be refused. P3: each would keep all the session's partitions until then.
+    fn dismiss(&mut self, now: Instant, ticket: Ticket) {
+        if let Some(fetching) = self.parked.take(ticket) {
+            self.parked.park(now, Vec::new(), Fetching { partitions: Vec::new(), deadline: now, ..fetching });
+        }
     }
 
     /// Answers it with what there is, if that is enough; or it waits.

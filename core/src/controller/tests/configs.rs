@@ -58,6 +58,11 @@ fn what_cannot_be_set_is_refused_whole() {
             ErrorCode::InvalidConfig,
         ),
         (ConfigResource::broker(BrokerId(9)), vec![set("log.retention.ms", "5")], ErrorCode::BrokerIdNotRegistered),
+        (
+            ConfigResource { name: text("000000000001"), ..own },
+            vec![set("log.retention.ms", "5")],
+            ErrorCode::InvalidRequest,
+        ),
         (ConfigResource { name: text("one"), ..own }, vec![set("log.retention.ms", "5")], ErrorCode::InvalidRequest),
     ];
     for (resource, edits, expected) in cases {

@@ -19,6 +19,18 @@ fn alter(cluster: &mut Cluster, from: i32, proposal: IsrProposal) -> Result<imag
     cluster.carry_out(decision).1.expect("a run that is registered").remove(0)
 }
 
+/// P3.
+#[test]
+fn one_request_changes_a_partition_once() {
+    let mut cluster = Cluster::of(2);
+    let topic = cluster.assigned("t", &[&[1, 2]]);
+    let first = proposal(&cluster, topic, &[1]);
+    let behind_it = IsrProposal { partition_epoch: first.partition_epoch + 1, ..first.clone() };
+    let epoch = cluster.image().broker(BrokerId(1)).unwrap().epoch;
+    let decision = cluster.controller.alter_partition(BrokerId(1), epoch, &[first.clone(), first, behind_it]);
+    assert_eq!(decision.records.len(), 1);
+}
+
 #[test]
 fn the_next_replica_in_sync_leads_when_the_leader_goes() {
     let mut cluster = Cluster::of(3);

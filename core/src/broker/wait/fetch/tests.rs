@@ -290,3 +290,40 @@ fn who_reads_anew_looks_at_what_has_come_to_the_session_meanwhile() {
     look_again(&mut broker);
     assert_eq!(with_records(&mut broker), [0, 1]);
 }
+
+/// P3.
+#[test]
+fn of_the_requests_of_a_session_only_the_latest_waits() {
+    let mut broker = TestBroker::new();
+    broker.with_topic("one", 1, &[]);
+    let mut request = request(0, &[(0, 1 << 20)]);
+    request.session_epoch = 0;
+    request.session_id = ask(&mut broker, &request).answer::<FetchResponse>().session_id;
+    request.min_bytes = 1;
+    for epoch in 1..=3 {
+        request.session_epoch = epoch;
+        assert!(ask(&mut broker, &request).is_parked());
+    }
+    let released = broker.turn_with_waits(|topics, waits, turn| waits.fetch.expire(turn, topics));
+    let errors = released.into_iter().map(|one| Asked::from(one).answer::<FetchResponse>().error_code);
+    assert_eq!(Vec::from_iter(errors), [ErrorCode::InvalidFetchSessionEpoch.code(); 2]);
+    assert_eq!(broker.waits.fetch.len(), 1);
+}
+
+/// `KafkaApis.handleFetchRequest`: their clients would not try again.
+#[test]
+fn old_versions_are_not_told_of_storage() {
+    for (version, error) in [(5, ErrorCode::NotLeaderOrFollower), (6, ErrorCode::KafkaStorageError)] {
+        let mut broker = TestBroker::cold();
+        let topic = broker.with_topic("one", 1, &[("segment.bytes", "100")]);
+        [[1, 2], [3, 4]].iter().for_each(|times| broker.append(topic, 0, times));
+        broker.ask_with_waits(
+            (Api::Fetch, version),
+            &request(1, &[(0, 1 << 20)]),
+            |topics, turn, ask, request, waits| waits.fetch.on_fetch(turn, topics, ask, request),
+        );
+        broker.now.monotonic = broker.now.monotonic + STORAGE_PATIENCE;
+        let mut released = broker.turn_with_waits(|topics, waits, turn| waits.fetch.expire(turn, topics));
+        assert_eq!(told(&released.remove(0).into()).0, error.code(), "version {version}");
+    }
+}
