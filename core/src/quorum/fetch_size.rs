@@ -1,7 +1,8 @@
 //! How much a member asks of its leader at once.
 //!
 //! An answer that cannot arrive within the request time-out would be asked for again for ever. To wait longer is no way out, as
-//! it is for replicas: a leader resigns, and a follower stands for election, when fetches are rare.
+//! it is for replicas: a leader resigns, and a follower stands for election, when fetches are rare. A batch is
+//! never split: one that is too large for the link by itself holds the member up until a snapshot stands for it.
 
 use std::time::Duration;
 
@@ -38,9 +39,9 @@ impl FetchSize {
         self.unanswered = Some((ask, now));
     }
 
-    /// It doubles where twice as much would have been in good time too.
+    /// It doubles where twice as much would have been in time too.
     pub fn on_answered(&mut self, now: Instant, ask: AskId, timeout: Duration) {
-        if self.unanswered.take_if(|(asked, _)| *asked == ask).is_some_and(|(_, at)| now.since(at) < timeout / 4) {
+        if self.unanswered.take_if(|(asked, _)| *asked == ask).is_some_and(|(_, at)| now.since(at) < timeout / 2) {
             self.bytes = (self.bytes * 2).min(BYTES_MAX);
         }
     }
@@ -61,7 +62,7 @@ mod tests {
         };
         assert_eq!(kibibytes_after(20, false), 1024, "nobody is there, which says nothing of the link");
         assert_eq!([2_000; 5].map(|millis| kibibytes_after(millis, false)), [256, 64, 16, 4, 4]);
-        assert_eq!([1_900, 500, 499].map(|millis| kibibytes_after(millis, true)), [4, 4, 8]);
+        assert_eq!([1_900, 1_000, 999].map(|millis| kibibytes_after(millis, true)), [4, 4, 8]);
         assert_eq!([1; 8].map(|millis| kibibytes_after(millis, true)), [16, 32, 64, 128, 256, 512, 1024, 1024]);
     }
 }

@@ -59,7 +59,8 @@ fn who_begins_anew_leads_nothing_by_what_was_decided_for_it_before() {
 fn a_log_that_is_removed_at_a_start_takes_no_files_of_its_successor() {
     let mut broker = TestBroker::new();
     let stray = broker.with_topic("t", 1, &[]);
-    broker.append(stray, 0, &[1, 2, 3]);
+    // While a commit is in flight, the removal waits, and the next append gets before it.
+    broker.append_uncommitted(stray, 0, &[1, 2, 3]);
     // As a member finds it: the log is there, and its topic not known.
     broker.topics.catalog = TestBroker::new().topics.catalog;
     broker.topics.enter_cluster();

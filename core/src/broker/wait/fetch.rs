@@ -164,7 +164,12 @@ impl FetchWaits {
         if !found.cold.is_empty() {
             return self.load(turn, topics, fetching, found);
         }
-        if found.is_enough_for(&fetching) || fetching.deadline <= turn.now.monotonic {
+        // Its session may have gone on while it was loaded.
+        let is_overtaken = match fetching.context {
+            FetchContext::Incremental { session, epoch } => !self.sessions.is_current(session, epoch),
+            FetchContext::Sessionless | FetchContext::Full { .. } => false,
+        };
+        if found.is_enough_for(&fetching) || fetching.deadline <= turn.now.monotonic || is_overtaken {
             return self.reply(turn, topics, fetching, found);
         }
         turn.note(Event::RequestParked { request: fetching.ask.request, why: WaitReason::MoreBytes });

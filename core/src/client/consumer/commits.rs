@@ -174,8 +174,7 @@ impl Consumer {
         let coordinator = self.membership.coordinator.filter(|_| self.errands.may_begin(Errand::Commit, now))?;
         self.commits.under_way = self.commits.queue.pop_front();
         let (commit, mut member) = (self.commits.under_way.as_ref()?, self.as_member());
-        // From who has left, only a group without members takes it.
-        member.epoch = commit.epoch.filter(|_| !member.id.is_empty()).unwrap_or(member.epoch);
+        member.epoch = commit.epoch.unwrap_or(member.epoch);
         Some(Question::OffsetCommit { coordinator, member, offsets: commit.offsets.clone() })
     }
 

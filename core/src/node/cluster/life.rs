@@ -53,11 +53,11 @@ impl Cluster {
             }
             return;
         }
-        // Each of these is decided anew when it is asked again, and waits for a commit of its own.
-        let is_decided_anew = matches!(errand, Errand::Register(_) | Errand::ProducerIds(_));
-        let patience = self.options.quorum.request_timeout.max(self.options.registration.request_timeout);
         match self.leader().filter(|leader| *leader != self.log.me().id) {
-            Some(leader) if is_decided_anew => self.links.ask(turn, leader, errand, patience),
+            // Each try is decided anew, and waits for a commit of its own.
+            Some(leader) if matches!(errand, Errand::Register(_)) => {
+                self.links.ask(turn, leader, errand, self.options.registration.request_timeout);
+            }
             Some(leader) => self.send(turn, leader, errand),
             None => self.on_controller_heard(turn, broker, errand, Err(Lost::Unreachable)),
         }
