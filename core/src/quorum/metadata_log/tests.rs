@@ -154,18 +154,24 @@ fn what_is_cut_off_a_metadata_log_is_fetched_again() {
     net.expect_converged("after the log was cut off");
 }
 
+/// With who led, is cut off, and has records that nobody else has.
+fn with_a_tail() -> (Net, usize) {
+    let mut net = Net::new(4, 3, Trouble::default());
+    net.run_for(4 * SECOND);
+    let leader = net.leader().expect("one leads");
+    net.cut_off(leader);
+    net.run_for(10 * SECOND);
+    let tail = net.log_end(leader) - net.told_end(leader);
+    assert!(tail > 5, "{tail} records that are not committed");
+    (net, leader)
+}
+
 /// A leader that was cut off keeps what nobody else has; when it is back it cuts that off, though it was restarted and has
 /// nothing of its log in memory.
 #[test]
 fn a_tail_that_nobody_else_has_is_cut_off() {
     for restarts in [false, true] {
-        let mut net = Net::new(4, 3, Trouble::default());
-        net.run_for(4 * SECOND);
-        let leader = net.leader().expect("one leads");
-        net.cut_off(leader);
-        net.run_for(10 * SECOND);
-        let tail = net.log_end(leader) - net.told_end(leader);
-        assert!(tail > 5, "{tail} records that are not committed");
+        let (mut net, leader) = with_a_tail();
         if restarts {
             net.lose_power(leader);
         }
@@ -179,11 +185,7 @@ fn a_tail_that_nobody_else_has_is_cut_off() {
 #[test]
 fn loads_that_fail_for_a_while_end_no_member_that_reads_its_log_or_cuts_it() {
     for is_cutting in [false, true] {
-        let mut net = Net::new(4, 3, Trouble::default());
-        net.run_for(4 * SECOND);
-        let member = net.leader().expect("one leads");
-        net.cut_off(member);
-        net.run_for(10 * SECOND);
+        let (mut net, member) = with_a_tail();
         net.lose_power(member);
         if is_cutting {
             net.run_for(5 * SECOND);

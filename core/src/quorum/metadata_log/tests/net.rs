@@ -3,6 +3,7 @@
 
 mod disks;
 mod image;
+mod links;
 mod trouble;
 mod voters;
 
@@ -179,20 +180,8 @@ impl Net {
         (0..self.members.len()).find(|member| self.meta(*member).is_some_and(|meta| meta.leads().is_some()))
     }
 
-    /// Nothing gets to the member or from it.
-    pub fn cut_off(&mut self, member: usize) {
-        for other in 0..self.members.len() {
-            self.cuts.insert((other, member), ());
-            self.cuts.insert((member, other), ());
-        }
-    }
-
     pub fn slow_storage(&mut self, member: usize, by: Duration) {
         self.members[member].slowness = by;
-    }
-
-    pub fn slow_link(&mut self, member: usize, bytes_per_second: u64) {
-        self.members[member].bytes_per_second = bytes_per_second;
     }
 
     pub fn heal(&mut self) {
@@ -480,24 +469,5 @@ impl Net {
             assert!(durable.epoch <= answer.standing.epoch, "Q5");
         }
         self.send(member, to, Happening::Answer { to, from: member, life, ask, answer });
-    }
-
-    fn send(&mut self, from: usize, to: usize, event: Happening) {
-        let is_lost = self.rng.below(1_000) < self.trouble.loss;
-        if self.cuts.contains_key(&(from, to)) || is_lost {
-            return;
-        }
-        let most = if self.rng.below(1_000) < self.trouble.late { 5_000_000 } else { 3_000 };
-        let bytes = match &event {
-            Happening::Answer { answer: Answer { said: Ok(Said::Fetched { records, .. }), .. }, .. } => {
-                records.bytes.len()
-            }
-            Happening::Answer { answer: Answer { said: Ok(Said::SnapshotFetched { bytes, .. }), .. }, .. } => {
-                bytes.len()
-            }
-            _ => 0,
-        };
-        let takes = 200 + self.rng.below(most) + bytes as u64 * 1_000_000 / self.members[to].bytes_per_second;
-        self.after(takes, event);
     }
 }
