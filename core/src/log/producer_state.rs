@@ -147,8 +147,9 @@ impl ProducerState {
         self.entries.len()
     }
 
+    /// Nothing is known: of no producer, and of no marker that may yet be cut off. That can outlast its producer.
     pub fn is_empty(&self) -> bool {
-        self.entries.is_empty()
+        self.entries.is_empty() && self.transactions.undecided().is_empty()
     }
 
     /// Whether a batch comes next (`None`), or is here already (where). Coordinators send no sequences.
