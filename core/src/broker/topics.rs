@@ -422,15 +422,21 @@ impl Topics {
 
     fn configure_partitions(&mut self, turn: &mut Turn<'_>, id: TopicId) {
         let Some(topic) = self.catalog.topic(id) else { return };
+        let (config, partitions) = (Arc::clone(&topic.config), topic.partitions);
         // R12: it may be catching up, and this retention long taken back (decision 42). Without room it cannot wait to find out.
         let may_be_past = self.is_fenced() && self.dir.state() == DirState::Online;
-        for partition in 0..topic.partitions {
+        for partition in 0..partitions {
             let id = TopicPartition { topic: id, partition };
+            // R4: who hears of both at once must not commit by a `min.insync.replicas` that was lowered for its successor.
+            let is_deposed = self.catalog.placed(id).is_some_and(|placed| placed.leader != Some(self.catalog.broker));
+            if is_deposed && self.partitions.get(id).is_some_and(Partition::is_led) {
+                self.on_placed(turn, id);
+            }
             if let Some(found) = self.partitions.get_mut(id) {
                 self.touched.insert(id);
                 match may_be_past {
-                    true => found.take_config(turn, Arc::clone(&topic.config)),
-                    false => found.reconfigure(turn, &mut self.dir, Arc::clone(&topic.config)),
+                    true => found.take_config(turn, Arc::clone(&config)),
+                    false => found.reconfigure(turn, &mut self.dir, Arc::clone(&config)),
                 }
             }
         }

@@ -139,3 +139,26 @@ fn a_replica_that_was_about_to_join_holds_the_watermark_back_no_longer_than_it_m
     };
     assert_eq!([lag / 2, lag / 2, lag / 2].map(after), [(2, vec![]), (2, vec![]), (3, vec![PARTITION])]);
 }
+
+/// R4.
+#[test]
+fn a_lower_minimum_commits_nothing_where_it_comes_with_the_news_of_another_leader() {
+    for (leader, high_watermark) in [(1, 2), (2, 0)] {
+        let mut broker = broker(1, &[set(ResourceKind::Topic, "t", "min.insync.replicas", "2")]);
+        let change = PartitionChangeRecord { topic_id: PARTITION.topic, partition_id: 0, ..Default::default() };
+        let mut image = broker.topics.catalog.image().unwrap().clone();
+        let alone = PartitionChangeRecord { isr: Some(vec![BrokerId(1)]), ..change.clone() };
+        image.apply(&MetadataRecord::PartitionChange(alone), 100);
+        broker.turn(|topics, turn| topics.follow(turn, &image, 101, Some(1)));
+        broker.append(PARTITION.topic, 0, &[1, 2]);
+        // Nobody is about to be in sync again.
+        broker.now.monotonic = Instant::from_millis(60_000);
+
+        let leader = BrokerId(leader);
+        let elected = PartitionChangeRecord { leader, isr: Some(vec![leader]), ..change };
+        image.apply(&MetadataRecord::PartitionChange(elected), 101);
+        image.apply(&set(ResourceKind::Topic, "t", "min.insync.replicas", "1"), 102);
+        broker.turn(|topics, turn| topics.follow(turn, &image, 103, Some(1)));
+        assert_eq!(broker.topics.partitions.get(PARTITION).unwrap().high_watermark(), high_watermark);
+    }
+}
