@@ -49,6 +49,8 @@ pub(super) struct Fetcher {
     /// Refused since the leader last had something for them.
     refused: SortedMap<TopicPartition, Rest>,
     is_asking: bool,
+    /// When it began to, the last time.
+    pub asked_at: Instant,
     rests_until: Instant,
     /// When the leader answered last.
     heard_at: Option<Instant>,
@@ -115,7 +117,7 @@ impl Fetcher {
             self.is_asking = ends;
             return ends.then_some(fetch);
         }
-        self.is_asking = true;
+        (self.is_asking, self.asked_at) = (true, now);
         Some(ReplicaFetch { wait_max: self.first_rest_end(now).map(|end| end.since(now)), ..fetch })
     }
 

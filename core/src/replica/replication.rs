@@ -149,7 +149,9 @@ impl Partitions {
             if partition.followed() == Some(leader) && fetcher.is_awaited(now, id, partition) {
                 let before = partition.high_watermark();
                 if partition.config().follower_throttled.contains(id.partition, peers.me) {
-                    throttles.follower.note(now, peers.throttle.follower, fetched.records.len() as u64);
+                    // Paid off from when it was asked for. Else each answer for one that is in sync would close the throttle just as
+                    // the next Fetch is made, and those that catch up would be in none (L6).
+                    throttles.follower.note(fetcher.asked_at, peers.throttle.follower, fetched.records.len() as u64);
                 }
                 let has_records = !fetched.records.is_empty();
                 match partition.on_fetched(turn, dir, fetched) {

@@ -34,10 +34,11 @@ pub(super) struct Throttle {
 }
 
 impl Throttle {
+    /// They are paid off from `now` on, or behind what was noted later than that.
     pub fn note(&mut self, now: Instant, rate: u64, bytes: u64) {
         // What goes to replicas that are in sync counts, and is never held back: it would add up for ever.
         let owed = self.owed(now, rate).min(rate.saturating_mul(WINDOW_SECONDS));
-        *self = Self { owed: owed.saturating_add(bytes), since: now };
+        *self = Self { owed: owed.saturating_add(bytes), since: now.max(self.since) };
     }
 
     /// Until when nothing more may go. `None`: something may.

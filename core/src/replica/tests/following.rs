@@ -93,8 +93,8 @@ fn a_fetch_without_what_is_throttled_waits_only_until_that_is_paid_off() {
     broker.turn(|turn, partitions, dir| {
         partitions.set_peers(turn, peers(rates));
         partitions.get_mut(first).unwrap().reconfigure(turn, dir, Arc::new(config));
+        assert_eq!(partitions.take_fetches(turn.now.monotonic).remove(0).1.wait_max, None);
     });
-    assert_eq!(fetch(&mut broker).expect("a first Fetch").wait_max, None);
     let answer = ReplicaFetched { session: 7, partitions: vec![(first, told(&[records], 50, None))] };
     let now = broker.turn(|turn, partitions, dir| {
         partitions.on_replicated(turn, dir, LEADER, answer);
@@ -103,6 +103,33 @@ fn a_fetch_without_what_is_throttled_waits_only_until_that_is_paid_off() {
     assert!(broker.settle());
     let (_, asked) = broker.partitions.take_fetches(now).remove(0);
     assert_eq!((asked.forgotten, asked.wait_max), (vec![first], Some(Duration::from_millis(100))));
+}
+
+#[test]
+fn a_trickle_to_one_that_is_in_sync_leaves_the_rest_of_the_rate_to_another() {
+    let (mut broker, ids @ [first, _]) = follower();
+    let mut records = batch(3, 10, Timestamp(1));
+    let rates = ThrottleRates { follower: 100 * records.size() as u64, ..ThrottleRates::default() };
+    let config = Arc::new(TopicConfig { follower_throttled: ThrottledReplicas::All, ..config(true, 1_000_000) });
+    let mut now = broker.turn(|turn, partitions, dir| {
+        partitions.set_peers(turn, peers(rates));
+        ids.iter().for_each(|id| partitions.get_mut(*id).unwrap().reconfigure(turn, dir, Arc::clone(&config)));
+        turn.now.monotonic
+    });
+    for offset in [0, 3, 6] {
+        assert_eq!(broker.partitions.take_fetches(now).remove(0).1.forgotten, []);
+        now = now + Duration::from_millis(100);
+        records.place(offset, 1);
+        let answer = ReplicaFetched {
+            session: 7,
+            partitions: vec![(first, told(std::slice::from_ref(&records), offset, None))],
+        };
+        broker.turn(|turn, partitions, dir| {
+            turn.now.monotonic = now;
+            partitions.on_replicated(turn, dir, LEADER, answer)
+        });
+        assert!(broker.settle());
+    }
 }
 
 /// An answer that is taken for another position's may say that the logs part where they do not.
