@@ -25,7 +25,11 @@ use bytes::Bytes;
 
 use self::filter::{Filter, Left};
 pub(super) use self::swap::Swap;
-use super::{Log, dir::LogDir, segment::Segment};
+use super::{
+    Log,
+    dir::LogDir,
+    segment::{SEGMENT_BYTES_MAX, Segment},
+};
 use crate::{
     config::TopicConfig,
     effect::{FileName, Frame, WriteOp},
@@ -49,7 +53,7 @@ pub(crate) enum Step {
     Working,
     /// Below this offset nothing is left to be done.
     Done(Offset),
-    /// The log changed under it, or is damaged (S2: what cannot be read is left as it is).
+    /// The log changed under it, would outgrow a segment, or is damaged (S2: what cannot be read is left as it is).
     GivenUp {
         is_damaged: bool,
     },
@@ -107,7 +111,8 @@ impl Compaction {
         let is_ripe = |segment: &Segment| lag_min == 0 || !segment.has_records() || age(segment.latest()) >= lag_min;
         let sealed = log.sealed.iter().zip(ends);
         let is_overdue = sealed.clone().any(|(segment, end)| end > cleaned_to && age(segment.earliest()) > lag_max);
-        let settled = sealed.take_while(|(segment, end)| *end <= stable && is_ripe(segment));
+        // What is clean waits for nothing: a record of the future in it would hold up all behind it for ever.
+        let settled = sealed.take_while(|(segment, end)| *end <= stable && (*end <= cleaned_to || is_ripe(segment)));
         let (mut segments, mut dirty, mut clean) = (Vec::new(), 0, 0);
         for (segment, end) in settled {
             match end > cleaned_to {
@@ -245,7 +250,7 @@ impl Compaction {
         (self.at, self.batch_bytes) = ((0, 0), 0);
     }
 
-    /// False: something in it is damaged.
+    /// False: something in it is damaged, or what is left of it has grown beyond what a segment holds.
     fn take(&mut self, dir: &mut LogDir, mut bytes: Bytes) -> bool {
         let (before, asked) = (self.at, std::mem::take(&mut self.batch_bytes).max(STEP_BYTES));
         let (mut ops, enough) = (Vec::new(), self.filter.effort() + STEP_EFFORT);
@@ -267,6 +272,8 @@ impl Compaction {
             let done = match &mut self.writing {
                 None => self.filter.learn(&batch, self.dirty_from),
                 Some(writing) if header.base_offset != writing.unread.start => return false,
+                // Compressed anew, a batch may be hundreds of times as large as its producer made it.
+                Some(writing) if writing.segment.size() > SEGMENT_BYTES_MAX => return false,
                 Some(writing) => self.filter.left_of(&batch).map(|left| {
                     writing.take(&batch, left, &mut ops);
                     true

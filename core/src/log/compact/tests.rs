@@ -442,10 +442,14 @@ fn overwrite(broker: &mut Broker) {
 fn a_record_of_the_future_holds_nothing_up() {
     let mut broker = Broker::new();
     let mut early = BatchBuilder::new(Compression::None);
-    early.append(Timestamp(broker.world.now.wall.0 + 3_000_000), Some(b"a"), Some(b"1"), &[]);
+    early.append(Timestamp(broker.world.now.wall.0 + 3_000_000), Some(b"early"), Some(b"1"), &[]);
     broker.append(early.finish(None));
-    overwrite(&mut broker);
-    assert_eq!(broker.compact(), Some(broker.log.active.base_offset()));
+    for lag in [0, 1] {
+        broker.config.compaction_lag_min = Duration::from_millis(lag);
+        overwrite(&mut broker);
+        broker.world.pass(2);
+        assert_eq!(broker.compact(), Some(broker.log.active.base_offset()), "with a lag of {lag} ms");
+    }
 }
 
 /// KIP-354.

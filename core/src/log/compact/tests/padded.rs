@@ -36,3 +36,18 @@ fn the_largest_batch_can_be_read_after_it_has_grown_by_a_delete_horizon() {
     assert!(grown.records(DECOMPRESSED_BYTES_MAX).is_err());
     assert_eq!(filter.learn(&grown, 0), Ok(true));
 }
+
+/// S4: its index could not say where its later batches are, and the segments that it was made of would be gone.
+#[test]
+fn a_file_that_grows_beyond_what_a_segment_holds_takes_no_place() {
+    let mut broker = Broker::new();
+    overwrite(&mut broker);
+    let mut running = broker.begin(10_000).unwrap();
+    while running.writing.is_none() {
+        assert_eq!(broker.step(&mut running), Some(Step::Working));
+    }
+    let grown = BatchHeader { length: i32::MAX, ..*padded(0).header() };
+    running.writing.as_mut().unwrap().segment.note(&grown);
+    let ended = std::iter::from_fn(|| broker.step(&mut running)).find(|step| *step != Step::Working);
+    assert_eq!(ended, Some(Step::GivenUp { is_damaged: true }));
+}
