@@ -177,6 +177,25 @@ fn wrong_batches_that_kafka_takes() {
     }
 }
 
+/// A broker that took what snappy-java cannot read would stop every Java consumer there.
+#[test]
+fn a_snappy_stream_is_of_version_1_or_later() {
+    const HEADER_BYTES: usize = 61;
+    let mut both = Both::connect();
+    both.create("snappy-versions", 1, &[]);
+    for version in [-1, 0, 1, 2_i32] {
+        let mut batch = batch_at(now(), &[b"one"]);
+        batch.rest = Compression::Snappy.compress(&batch.bytes()[HEADER_BYTES..]);
+        batch.rest[8..12].copy_from_slice(&version.to_be_bytes());
+        (batch.attributes, batch.records) = (2, Vec::new());
+        let taken = [&mut both.kafka, &mut both.ours].map(|side| {
+            let request = producing("snappy-versions", 0, batch.bytes());
+            side.ask(12, &request).answer().expect("an answer").responses[0].partition_responses[0].error_code == 0
+        });
+        assert_eq!(taken, [version >= 1; 2], "version {version}");
+    }
+}
+
 #[test]
 fn wrong_batches_are_refused() {
     compare(|both| {
