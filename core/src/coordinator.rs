@@ -11,6 +11,7 @@
 mod consumers;
 mod deadlines;
 pub mod group;
+pub mod kept;
 mod load;
 mod migration;
 pub mod offsets;

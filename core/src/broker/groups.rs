@@ -14,7 +14,7 @@ use crate::{
     wire::Api,
 };
 
-/// Of the protocols, assignments and subscriptions of all members at this broker, which are kept long after their connections have ended (P3).
+/// Of all that its coordinators keep for clients (P3).
 const METADATA_BYTES_MAX: usize = 64 * 1024 * 1024;
 /// So much a member may always have: nobody counts for it, and those that have much cannot lock it out.
 pub(super) const METADATA_BYTES_FREE: usize = 4 * 1024;
@@ -54,8 +54,12 @@ impl Groups {
         if bytes <= METADATA_BYTES_FREE {
             return Ok(());
         }
-        let kept = self.coordinators().map(|(_, coordinator)| coordinator.metadata_bytes(member));
-        if bytes + kept.sum::<usize>() > METADATA_BYTES_MAX { Err(ErrorCode::GroupMaxSizeReached) } else { Ok(()) }
+        let kept = self.coordinators().map(|(_, coordinator)| coordinator.kept_bytes(member));
+        if kept.fold(bytes, usize::saturating_add) > METADATA_BYTES_MAX {
+            Err(ErrorCode::GroupMaxSizeReached)
+        } else {
+            Ok(())
+        }
     }
 
     /// What became of a request, and of others by it.
@@ -106,6 +110,8 @@ impl Groups {
 
 #[cfg(test)]
 mod tests {
+    use kafka_wire::offset_commit_request::OffsetCommitRequestTopic;
+
     use super::*;
     use crate::{
         broker::tests::TestBroker,
@@ -134,6 +140,54 @@ mod tests {
         };
         let refused = (0..20_000).find_map(|rack| Some((rack, beat(rack).err()?)));
         assert_eq!(refused, Some((10_000, ErrorCode::CoordinatorNotAvailable)));
+    }
+
+    #[test]
+    fn long_ids_count_towards_what_a_broker_keeps() {
+        // P3
+        let (mut broker, mut groups) = (TestBroker::new(), Groups::default());
+        let topic = broker.with_topic(OFFSETS_TOPIC, 1, &[]);
+        broker.turn(|topics, turn| groups.on_touched(turn, topics, TopicPartition { topic, partition: 0 }));
+        broker.with_topic("t", 200, &[]);
+        let long = |number: usize| format!("{number:030000}");
+        let mut commit = |group: String| {
+            let mut topic = OffsetCommitRequestTopic::default();
+            topic.name = "t".into();
+            topic.partitions.resize_with(200, Default::default);
+            (0..).zip(&mut topic.partitions).for_each(|(index, partition)| partition.partition_index = index);
+            let mut request = kafka_wire::OffsetCommitRequest::default();
+            (request.group_id, request.topics) = (group.into(), vec![topic]);
+            let asked = broker.ask((Api::OffsetCommit, 8), &request, |topics, turn, ask, request| {
+                let handled = groups.on_offset_commit(turn, topics, ask, request);
+                groups.carry_out(turn, topics);
+                handled
+            });
+            (!asked.is_parked())
+                .then(|| asked.answer::<kafka_wire::OffsetCommitResponse>().topics[0].partitions[0].error_code)
+        };
+        let refused = (0..20).find_map(|number| Some((number, commit(long(number))?)));
+        assert_eq!((refused, commit("g".repeat(256))), (Some((11, ErrorCode::InvalidCommitOffsetSize.code())), None));
+
+        // 1.67 MB are left, and an id that is given out begins with the client's.
+        let mut request = kafka_wire::JoinGroupRequest::default();
+        (request.group_id, request.protocol_type, request.session_timeout_ms) = ("g".into(), "p".into(), 10_000);
+        request.protocols.push(Default::default());
+        let refused = (0..100).position(|number| {
+            let asked = broker.ask((Api::JoinGroup, 5), &request, |topics, turn, ask, request| {
+                groups.on_join_group(turn, topics, ask, (request, Sender::of(Some(&long(number)), [0; 4].into())))
+            });
+            asked.answer::<kafka_wire::JoinGroupResponse>().error_code == ErrorCode::GroupMaxSizeReached.code()
+        });
+        assert_eq!(refused, Some(55));
+
+        let mut request = kafka_wire::ConsumerGroupHeartbeatRequest::default();
+        (request.group_id, request.member_id, request.rebalance_timeout_ms) = ("h".into(), long(0).into(), 1);
+        (request.subscribed_topic_names, request.topic_partitions) = (Some(Vec::new()), Some(Vec::new()));
+        let asked = broker.ask((Api::ConsumerGroupHeartbeat, 1), &request, |topics, turn, ask, request| {
+            groups.on_consumer_group_heartbeat(turn, topics, ask, (request, Sender::of(None, [0; 4].into())))
+        });
+        let told: kafka_wire::ConsumerGroupHeartbeatResponse = asked.answer();
+        assert_eq!(told.error_code, ErrorCode::GroupMaxSizeReached.code());
     }
 
     /// G8.

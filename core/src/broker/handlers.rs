@@ -214,12 +214,15 @@ pub(super) fn on_produce(
     verified: Option<Verified>,
 ) -> Result<Handled, CloseReason> {
     let request = produce::decode(ask, body.clone())?;
-    if verified.is_none()
-        && let Some(asking) = topics.ask_of_batches(turn, ask, &request)
-    {
-        return Ok(waits.asking.park(turn, ask, body, asking));
-    }
-    let produce = produce::Checking::new(ask, request, body, verified.unwrap_or_default());
+    let verified = match verified {
+        Some(verified) => verified,
+        None => match topics.ask_of_batches(turn, ask, &request) {
+            Some(asking) if asking.begun.is_empty() => asking.verified(Vec::new()),
+            Some(asking) => return Ok(waits.asking.park(turn, ask, body, asking)),
+            None => Verified::default(),
+        },
+    };
+    let produce = produce::Checking::new(ask, request, body, verified);
     Ok(topics.on_produce(turn, produce, waits))
 }
 

@@ -137,30 +137,6 @@ impl Coordinator {
         classics.chain(consumers)
     }
 
-    /// Of what all members have said in JoinGroup and were given in SyncGroup, or have subscribed to without them, but for one member of one group.
-    pub fn metadata_bytes(&self, but: (&str, &str)) -> usize {
-        let mut bytes = 0;
-        for (group, classic) in &self.classics {
-            let others = classic.members().iter().filter(|(member, _)| (&**group, &***member) != but);
-            bytes += others.map(|(_, member)| member.metadata_bytes()).sum::<usize>();
-        }
-        for (group, consumers) in self.recorded().consumers() {
-            let others = consumers.members.iter().filter(|(member, _)| (&**group, &***member) != but);
-            for (_, member) in others {
-                bytes += match member.classic() {
-                    Some(classic) => {
-                        classic.supported_protocols.iter().map(|it| it.name.len() + it.metadata.len()).sum()
-                    }
-                    None => {
-                        let named = member.metadata.subscribed_topic_names.iter();
-                        subscription_bytes(named.chain(&member.metadata.subscribed_topic_regex).map(|name| &**name))
-                    }
-                };
-            }
-        }
-        bytes
-    }
-
     /// The group is no more, whatever it was.
     pub(super) fn forget(&mut self, id: &GroupId, records: &mut Vec<OffsetsRecord>) {
         match self.recorded().consumers().get(id) {
@@ -171,12 +147,6 @@ impl Coordinator {
         self.sessions.remove(id);
         self.reschedule(id);
     }
-}
-
-/// What it takes to keep these names of topics, or expressions for them.
-pub fn subscription_bytes<'a>(names: impl IntoIterator<Item = &'a str>) -> usize {
-    const BYTES_OF_EACH: usize = 32;
-    names.into_iter().map(|name| BYTES_OF_EACH + name.len()).sum()
 }
 
 /// What a member is called by, and something that nobody else has (`ClassicGroup.generateMemberId`).

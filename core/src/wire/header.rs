@@ -97,6 +97,7 @@ mod tests {
             RequestHead::decode(frame.freeze(), Listener::Client, 100 << 20).is_ok()
         };
         assert!(is_read(Api::ElectLeaders, 1, 2) && !is_read(Api::ElectLeaders, 1, 3));
+        assert!(is_read(Api::AlterConfigs, 1, 2) && !is_read(Api::AlterConfigs, 1, 3));
         assert!(is_read(Api::Metadata, 1, 16) && !is_read(Api::Metadata, 1, 17));
         assert!(is_read(Api::Produce, 3, 17));
     }

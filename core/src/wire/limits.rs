@@ -1,6 +1,7 @@
 //! How much a peer may cost. Kafka's own settings bound frames and queues; these bound what it leaves open.
 //!
-//! Differs from Kafka: a request without records ends its connection beyond 16 MiB, one that is a list of partitions beyond 2 MiB.
+//! Differs from Kafka: a request without records ends its connection beyond 16 MiB, one that is a list of partitions, configs
+//! or quotas beyond 2 MiB.
 
 use kafka_wire_core::DecodeLimits;
 
@@ -12,7 +13,8 @@ pub const ARRAY_ELEMENTS_MAX: usize = 100_000;
 pub const PRODUCE_ELEMENTS_MAX: u32 = 100_000;
 /// A frame that carries no records. 100,000 partitions fit into a third of it.
 pub const PLAIN_FRAME_BYTES_MAX: usize = 16 * 1024 * 1024;
-/// A list of partitions: each is four bytes in it, and hundreds where it is answered. All that a cluster can have fit.
+/// A list of partitions, configs or quotas: each is three or four bytes in it, and hundreds where it is answered. All partitions that
+/// a cluster can have fit.
 const LIST_BYTES_MAX: usize = 2 * 1024 * 1024;
 /// Kafka's own bound of a classic string.
 pub const STRING_BYTES_MAX: usize = i16::MAX as usize;
@@ -30,6 +32,10 @@ pub fn body_bytes_max(api: Api) -> usize {
         | Api::DescribeQuorum
         | Api::DescribeLogDirs
         | Api::AlterReplicaLogDirs
+        | Api::DescribeConfigs
+        | Api::AlterConfigs
+        | Api::IncrementalAlterConfigs
+        | Api::AlterClientQuotas
         | Api::ElectLeaders
         | Api::AlterPartitionReassignments
         | Api::ListPartitionReassignments => LIST_BYTES_MAX,

@@ -27,8 +27,8 @@
 //! - A member that subscribes to nothing changes nothing for the others. Kafka's range assignor may then give them nothing.
 //! - A group has 10,000 members at most, and a coordinator as many groups.
 //! - A member that says to have more than 100,000 partitions is told INVALID_REQUEST.
-//! - A member with more than 4 KiB of metadata is GROUP_MAX_SIZE_REACHED where this broker's members would have more than 64 MiB
-//!   together.
+//! - A member with more than 4 KiB of ids and metadata is GROUP_MAX_SIZE_REACHED where this broker's members would have more than
+//!   64 MiB together.
 //! - A classic group can become a consumer group in its first rebalance; Kafka says UNKNOWN_SERVER_ERROR.
 //! - A new coordinator goes on with the rebalance of a group that has just become a classic one, and gives classic members and
 //!   those that are away their whole sessions. Kafka's takes that group for stable, and times all members alike.
@@ -49,10 +49,8 @@ use crate::{
     },
     coordinator::{
         Refusal,
-        group::{
-            consumer::{AWAY, Beaten, Beating, LEAVING, by_topic},
-            subscription_bytes,
-        },
+        group::consumer::{AWAY, Beaten, Beating, LEAVING, by_topic},
+        kept::subscription_bytes,
     },
     error::ErrorCode,
     ids::*,
@@ -75,7 +73,9 @@ impl Groups {
         let checked = Self::check_consumer_protocol(topics).map_err(without_words).and_then(|()| check(ask, &request));
         let beaten = checked.and_then(|()| {
             let named = request.subscribed_topic_names.iter().flatten().chain(&request.subscribed_topic_regex);
-            let own = subscription_bytes(named.map(StrBytes::as_str));
+            let ids = request.instance_id.iter().chain(&request.rack_id).chain([&request.member_id]);
+            let ids = ids.map(|id| id.len()).sum::<usize>() + sender.client_id.len();
+            let own = ids + subscription_bytes(named.map(StrBytes::as_str));
             self.check_room_for(own, (&request.group_id, &request.member_id)).map_err(without_words)?;
             let mut beating = beating(&request, sender);
             if beating.member.is_empty() {

@@ -13,6 +13,8 @@
 //! - Partitions are told in the order asked; Kafka tells those that are not there first.
 //! - Offsets whose records are more than 8 MiB together, metadata aside, are INVALID_COMMIT_OFFSET_SIZE; Kafka takes what fits in
 //!   one batch.
+//! - What a group's id has beyond 256 bytes counts once for each of its offsets towards the 64 MiB of this broker's members;
+//!   beyond them it is INVALID_COMMIT_OFFSET_SIZE.
 
 use std::{sync::Arc, time::Duration};
 
@@ -25,7 +27,10 @@ use kafka_wire_core::KafkaEncode;
 use super::{Ask, Handled};
 use crate::{
     broker::{Topics, groups::Groups},
-    coordinator::offsets::{CommittedOffset, Committing},
+    coordinator::{
+        kept::repeated_bytes,
+        offsets::{CommittedOffset, Committing},
+    },
     error::ErrorCode,
     ids::*,
     turn::Turn,
@@ -70,7 +75,9 @@ impl Groups {
         };
         let group = Arc::from(&*request.group_id);
         let committed = self
-            .coordinator(topics, &request.group_id)
+            .check_room_for(repeated_bytes(&group, offsets.len()), (&group, ""))
+            .or(Err(ErrorCode::InvalidCommitOffsetSize))
+            .and_then(|()| self.coordinator(topics, &group))
             .and_then(|found| found.commit(turn.now, &group, committing, offsets));
         let mut results = match committed {
             Ok(results) => results.into_iter(),

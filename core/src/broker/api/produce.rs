@@ -143,7 +143,7 @@ impl ProduceAnswer {
 }
 
 impl Topics {
-    /// What is to be asked of the transaction's coordinator before the request is handled.
+    /// What is to be asked of the transaction's coordinator before the request is handled: nothing, where none has `begun`.
     pub(in crate::broker) fn ask_of_batches(
         &mut self,
         turn: &Turn<'_>,
@@ -152,18 +152,23 @@ impl Topics {
     ) -> Option<Asking> {
         let transactional_id = request.transactional_id.as_deref()?;
         let (mut partitions, mut begun, mut producer) = (Vec::new(), Vec::new(), None);
+        let mut has_left_out = false;
         for topic in &request.topics {
             let found = self.find(&topic.name, TopicId(topic.id.to_bytes())).ok();
             let Some((topic_id, name)) = found.map(|found| (found.id, Arc::from(found.name.as_str()))) else {
+                has_left_out = true;
                 continue;
             };
             for sent in &topic.partitions {
                 let id = TopicPartition { topic: topic_id, partition: sent.partition };
-                let header = header_of(sent).filter(BatchHeader::is_transactional);
-                let (Some(header), Some(partition)) = (header, self.partitions.get_mut(id)) else { continue };
+                let Some(header) = header_of(sent).filter(BatchHeader::is_transactional) else { continue };
+                let Some(partition) = self.partitions.get_mut(id).filter(|partition| partition.is_led()) else {
+                    has_left_out = true;
+                    continue;
+                };
                 let of_batch = (header.producer_id, header.producer_epoch);
                 // Kafka lets one request have batches of one producer only; others are refused for what they are.
-                if *producer.get_or_insert(of_batch) != of_batch || !partition.is_led() {
+                if *producer.get_or_insert(of_batch) != of_batch {
                     continue;
                 }
                 // Where each transaction has an epoch of its own it begins at 0, however little is known of its producer.
@@ -177,7 +182,7 @@ impl Topics {
         }
         let (id, adds) = (Arc::from(transactional_id), ask.version >= ADDED_FROM);
         let asked = AskedTransaction { id, producer: producer?, adds, partitions };
-        (!begun.is_empty()).then_some(Asking { asked, begun })
+        Some(Asking { asked, begun, has_left_out })
     }
 
     /// Checks the batches that are left, and appends all of them in the turn in which it has checked the last: from its first append

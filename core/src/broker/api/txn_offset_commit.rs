@@ -11,6 +11,8 @@
 //! Differs from Kafka
 //! - Offsets whose records are more than 8 MiB together, metadata aside, are INVALID_COMMIT_OFFSET_SIZE; Kafka takes what fits in
 //!   one batch.
+//! - What a group's id has beyond 256 bytes counts once for each of its offsets towards the 64 MiB of this broker's members;
+//!   beyond them it is INVALID_COMMIT_OFFSET_SIZE.
 //! - Its transaction is looked at before its partitions are; Kafka tells of those that are not there first.
 
 use std::sync::Arc;
@@ -60,6 +62,7 @@ impl Groups {
                 partitions: vec![(OFFSETS_TOPIC.into(), id.partition)],
             },
             begun: vec![Begun { id, first_sequence: 0, guard }],
+            has_left_out: false,
         })
     }
 
@@ -107,13 +110,7 @@ fn check(topics: &Topics, ask: Ask, request: &TxnOffsetCommitRequest, verified: 
         Some(error) => return Err(error),
     }
     let partition = topics.partition(id.topic, id.partition).map_err(|_| ErrorCode::NotCoordinator)?;
-    let producers = partition.log().producers();
-    let (producer_id, epoch) = (request.producer_id, request.producer_epoch);
-    producers.check_transaction((producer_id, epoch), verified.guard(id))?;
-    match producers.get(producer_id).is_some_and(|known| known.epoch > epoch) {
-        true => Err(ErrorCode::InvalidProducerEpoch),
-        false => Ok(()),
-    }
+    partition.log().producers().check_transaction((request.producer_id, request.producer_epoch), verified.guard(id))
 }
 
 /// The same without a transaction.

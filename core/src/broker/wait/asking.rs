@@ -41,6 +41,8 @@ pub struct AskedTransaction {
 pub(in crate::broker) struct Asking {
     pub asked: AskedTransaction,
     pub begun: Vec<Begun>,
+    /// Some partition was not led here, and so nobody is asked about it.
+    pub has_left_out: bool,
 }
 
 /// A partition in which a transaction is to begin, with this sequence.
@@ -52,6 +54,13 @@ pub(in crate::broker) struct Begun {
 }
 
 impl Asking {
+    pub fn verified(self, mut refused: Vec<(NamedPartition, ErrorCode)>) -> Verified {
+        let Self { mut begun, has_left_out, .. } = self;
+        sort_by_key(&mut begun, |begun| begun.id);
+        sort_by(&mut refused, |(one, _), (other, _)| one.cmp(other));
+        Verified { begun, refused, has_left_out }
+    }
+
     /// Draws the guards that a marker of the transaction before took away, before the coordinator is asked (again).
     fn begin_again(&mut self, turn: &Turn<'_>, topics: &mut Topics) {
         for begun in &mut self.begun {
@@ -76,13 +85,13 @@ pub(in crate::broker) struct Verified {
     /// Both sorted: each partition of a request is looked up.
     begun: Vec<Begun>,
     refused: Vec<(NamedPartition, ErrorCode)>,
+    has_left_out: bool,
 }
 
 impl Verified {
-    fn new(mut begun: Vec<Begun>, mut refused: Vec<(NamedPartition, ErrorCode)>) -> Self {
-        sort_by_key(&mut begun, |begun| begun.id);
-        sort_by(&mut refused, |(one, _), (other, _)| one.cmp(other));
-        Self { begun, refused }
+    /// Whether it may have come to be led here only since its transaction was looked at.
+    pub fn may_be_left_out(&self, id: TopicPartition) -> bool {
+        self.has_left_out && self.guard(id).is_none()
     }
 
     pub fn guard(&self, id: TopicPartition) -> Option<Guard> {
@@ -168,7 +177,7 @@ impl AskingWaits {
         }
         if let Some(Parked { ask, body, asking, .. }) = self.parked.remove(&request) {
             turn.note(Event::RequestReleased { request, expired: false });
-            self.verified.push((ask, body, Verified::new(asking.begun, refused)));
+            self.verified.push((ask, body, asking.verified(refused)));
         }
     }
 
@@ -199,9 +208,18 @@ impl AskingWaits {
 mod tests {
     use super::*;
     use crate::{
-        broker::tests::TestBroker, config::topic::TRANSACTIONS_TOPIC, effect::Listener,
-        record::internal::TransactionMarker, wire::Api,
+        broker::{api::produce::Checking, tests::TestBroker},
+        config::topic::TRANSACTIONS_TOPIC,
+        effect::Listener,
+        log::tests::world::transactional,
+        record::internal::TransactionMarker,
+        time::Timestamp,
+        wire::{
+            Api,
+            produce::{ProducePartition, ProduceRequest, ProduceTopic},
+        },
     };
+    use kafka_wire_core::Uuid;
     use std::sync::Arc;
 
     fn ask(request: u64, connection: u64) -> Ask {
@@ -209,22 +227,44 @@ mod tests {
         Ask { request, connection, listener: Listener::Client, api: Api::Produce, version: 12, correlation: 5 }
     }
 
+    fn of_nothing() -> Asking {
+        let asked = AskedTransaction { id: "id".into(), producer: (1, 0), adds: true, partitions: Vec::new() };
+        Asking { asked, begun: Vec::new(), has_left_out: false }
+    }
+
+    #[test]
+    fn a_partition_that_comes_to_be_led_while_another_is_asked_about_has_its_batch_sent_again() {
+        let mut broker = TestBroker::new();
+        broker.with_topic("t", 1, &[]);
+        let records = transactional(1, Timestamp(1), (1, 0, 0)).to_bytes();
+        let sent = ["t", "late"].map(|name| {
+            let partitions = vec![ProducePartition { partition: 0, records: Some(records.clone().into()) }];
+            ProduceTopic { name: name.into(), id: Uuid::ZERO, partitions }
+        });
+        let request = ProduceRequest { acks: 1, timeout: 1, topics: sent.into(), transactional_id: Some("id".into()) };
+        let ask = ask(1, 7);
+        let asking = broker.turn(|topics, turn| topics.ask_of_batches(turn, ask, &request)).unwrap();
+        broker.with_topic("late", 1, &[]);
+        let produce = Checking::new(ask, request, Bytes::new(), asking.verified(Vec::new()));
+        broker.turn_with_waits(|topics, waits, turn| _ = topics.on_produce(turn, produce, waits));
+        assert_eq!(broker.refused(), [ErrorCode::NotLeaderOrFollower]);
+    }
+
     #[test]
     fn a_refusal_is_found_in_whatever_order_it_was_told() {
         let told = [("u", 0), ("t", 7), ("t", 2), ("a", 9)];
         let refused = told.map(|(topic, index)| ((topic.into(), index), ErrorCode::InvalidTxnState));
-        let verified = Verified::new(Vec::new(), refused.to_vec());
+        let verified = of_nothing().verified(refused.to_vec());
         assert_eq!(told.map(|(topic, index)| verified.error(topic, index)), [Some(ErrorCode::InvalidTxnState); 4]);
         assert_eq!(verified.error("t", 0), None);
     }
 
     #[test]
     fn a_request_waits_for_those_before_it_on_its_connection() {
-        let asked = AskedTransaction { id: "id".into(), producer: (1, 0), adds: true, partitions: Vec::new() };
         let mut broker = TestBroker::new();
         broker.turn_with_waits(|topics, waits, turn| {
             let why = WaitReason::Transaction;
-            _ = waits.asking.park(turn, ask(1, 7), Bytes::new(), Asking { asked, begun: Vec::new() });
+            _ = waits.asking.park(turn, ask(1, 7), Bytes::new(), of_nothing());
             assert_eq!([7, 8].map(|connection| waits.holds_up(ConnectionId(connection))), [Some(why), None]);
             _ = waits.park_behind(turn, ask(2, 7), Bytes::new(), why);
             _ = waits.park_behind(turn, ask(3, 7), Bytes::new(), why);
@@ -249,7 +289,7 @@ mod tests {
             let guard = partition.begin_asking(turn, producer, 0).expect("none is open");
             let asked = AskedTransaction { id: "id".into(), producer, adds: true, partitions: vec![name] };
             let begun = vec![Begun { id, first_sequence: 0, guard }];
-            _ = waits.asking.park(turn, ask(1, 7), Bytes::new(), Asking { asked, begun });
+            _ = waits.asking.park(turn, ask(1, 7), Bytes::new(), Asking { asked, begun, has_left_out: false });
             assert_eq!(waits.asking.take_errands(turn, topics).len(), 1);
             let marker =
                 TransactionMarker { producer_id: 1, producer_epoch: 1, coordinator_epoch: 0, is_committed: true };

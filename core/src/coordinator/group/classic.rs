@@ -127,6 +127,11 @@ impl Classic {
         &self.members
     }
 
+    /// Ids that were given out and not joined with (KIP-394).
+    pub fn expected(&self) -> impl Iterator<Item = &MemberId> {
+        self.expected.keys()
+    }
+
     pub fn has_consumers(&self) -> bool {
         self.protocol_type.as_deref() == Some(CONSUMERS)
     }

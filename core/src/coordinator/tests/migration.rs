@@ -5,7 +5,7 @@ mod rolling;
 use super::*;
 use crate::{
     coordinator::group::consumer::{Beaten, LEAVING},
-    coordinator::group::subscription_bytes,
+    coordinator::kept::subscription_bytes,
     record::internal::offsets::embedded::{Assignment, ByTopic, LATEST_VERSION, Subscription},
 };
 
@@ -289,11 +289,12 @@ fn a_group_that_is_classic_again_knows_all_that_its_members_can() {
 fn what_members_say_is_bounded_though_they_choose_their_ids() {
     // P3
     let (mut stage, _) = Stage::mixed();
-    let subscribed = subscription_bytes(["t"]);
-    let classic = stage.coordinator.metadata_bytes(("g", "same")) - subscribed;
+    let before = stage.coordinator.kept_bytes(("g", "same"));
+    let said = joining(0, "same", &[]).protocols[0].1.len() + ["same", "c", "range"].concat().len();
     stage.joined("same", &[]);
-    let counted = [("g", "same"), ("h", "same")].map(|but| stage.coordinator.metadata_bytes(but));
-    assert_eq!(counted, [subscribed + classic, subscribed + 2 * classic]);
+    let counted = [("g", "same"), ("h", "same")].map(|but| stage.coordinator.kept_bytes(but));
+    assert_eq!(counted, [before, before + said]);
+    assert!(before + said - stage.coordinator.kept_bytes(("g", "m")) > subscription_bytes(["t"]));
     let (mut stage, _) = Stage::of_one();
     stage.ask_to_join(joining(7, "", &vec![0; 300_000]));
     assert!(stage.beat(&beating("m", 0, &[])).unwrap_err().message.ends_with("is too large."));

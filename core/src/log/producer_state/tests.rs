@@ -222,6 +222,15 @@ fn a_transaction_begins_only_as_its_coordinator_knows_it() {
     assert_eq!(state.check(&header(7, 0, 1, 1, 1), CLIENT), Err(ErrorCode::InvalidTxnState), "outside of it");
 }
 
+/// KAFKA-19690: to be told that no transaction is open would be the end of the producer.
+#[test]
+fn a_producer_whose_transaction_was_aborted_for_it_hears_that_it_is_fenced() {
+    let mut state = ProducerState::new(DAY);
+    state.update(&transactional(7, 0, 0, 0), None, Timestamp(1));
+    end(&mut state, &marker(7, 1, 1, false), 1);
+    assert_eq!(state.check(&transactional(7, 0, 1, 2), CLIENT), Err(ErrorCode::InvalidProducerEpoch));
+}
+
 /// T14: the first of two batches was refused while its coordinator was asked.
 #[test]
 fn a_producer_begins_with_the_first_that_it_sent() {

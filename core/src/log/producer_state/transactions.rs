@@ -114,7 +114,7 @@ impl ProducerState {
     /// Whether a producer may write in a transaction: it is open here, or its coordinator knows it.
     ///
     /// # Errors
-    /// `InvalidTxnState`.
+    /// `InvalidProducerEpoch` of one that is fenced, from which clients recover (KAFKA-19690); `InvalidTxnState`.
     pub fn check_transaction(
         &self,
         (producer_id, epoch): (ProducerId, ProducerEpoch),
@@ -122,6 +122,9 @@ impl ProducerState {
     ) -> Result<(), ErrorCode> {
         match self.has_transaction(producer_id, epoch) {
             true => Ok(()),
+            false if self.get(producer_id).is_some_and(|known| known.epoch > epoch) => {
+                Err(ErrorCode::InvalidProducerEpoch)
+            }
             false => self.transactions.check_guard(producer_id, guard),
         }
     }

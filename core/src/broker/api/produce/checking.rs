@@ -114,6 +114,14 @@ impl Checking {
             return Err(unverified(version, error));
         }
         let partition = topics.partition(id.topic, id.partition)?;
+        let header = batch.header();
+        if header.is_transactional()
+            && self.verified.may_be_left_out(id)
+            && !partition.log().producers().has_transaction(header.producer_id, header.producer_epoch)
+        {
+            // So it was when the request came. Its producer sends it again.
+            return Err(ErrorCode::NotLeaderOrFollower.into());
+        }
         if topic.is_some_and(|topic| topic.is_internal) {
             return Err(AppendRefused::new(ErrorCode::InvalidTopicException, "Cannot append to an internal topic"));
         }
