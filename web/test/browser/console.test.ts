@@ -94,6 +94,31 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
     await tab.screenshot('console');
   });
 
+  test('kcat reads what is committed, from where it is told to, as 1.7.1 does', async () => {
+    await tab.look(`
+      await (await ottla.ready).createTopic({ name: 'kept', partitions: 1 });
+      const producer = new ottla.cluster.client.Kafka().producer({ config: { 'transactional.id': 'kept' } });
+      await producer.initTransactions();
+      for (const [value, end] of [['a', 'commit'], ['b', 'abort'], ['c', 'commit']]) {
+        await producer.beginTransaction();
+        await producer.send({ topic: 'kept', messages: [{ value }] });
+        await producer[end + 'Transaction']();
+      }
+      await producer.disconnect();`);
+    const reads = ['-C -t kept', '-C -t kept -o 100', '-G kept -o beginning kept', '-G kept -o -2 kept'];
+    for (const [at, words] of reads.entries()) {
+      await type(`kcat -e -f '${at}%s' ${words}`);
+      await tab.until(
+        `the end of ${words}`,
+        `return [...root.querySelectorAll('.said li')].filter(li => li.textContent.includes(': exiting')).length === of`,
+        at + 1,
+      );
+      await ended();
+    }
+    const read = `return [...root.querySelectorAll('[data-kind=record] bdi')].map(e => e.textContent)`;
+    expect(await tab.look(read)).toEqual(['0a', '0c', '2a', '2c', '3c']);
+  });
+
   test('what is typed is completed and remembered, and the Tab key still leaves', async () => {
     await type('kafka-topics --create --topic completed-one');
     await tab.has('.said li', 'Created topic completed-one.');

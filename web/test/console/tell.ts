@@ -26,6 +26,7 @@ export async function tell(line: string, door: Door): Promise<Told> {
       err: text => told.err.push(...text.split('\n')),
       note: () => {},
       typed: async function* () {},
+      isPiped: false,
       signal,
     },
   );

@@ -114,6 +114,19 @@ test('a count of 0 is no limit to kcat, as to 1.7.1', async () => {
   await reading;
 });
 
+test.each([
+  ['seq 2 | kcat -t t', ['1', '2']],
+  ['seq 2 | kcat -P -t t -c 0', ['1', '2']],
+  ['seq 2 | kcat -P -t t -c 1', ['1']],
+  ["echo '' | kcat -P -t t -Z -k key", []],
+])('`%s` writes what kcat 1.7.1 does', async (line, values) => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const { shell: opened, sent } = shell();
+  await Promise.all([opened.enter(line), vi.advanceTimersByTimeAsync(20_000)]);
+  expect(sent.map(({ value }) => value)).toEqual(values);
+});
+
 test('lines are records until the input ends, and what is typed ahead comes next', async () => {
   const { shell: opened, said, sent } = shell();
   const running = opened.enter('kafka-console-producer --topic x');

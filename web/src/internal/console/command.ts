@@ -33,6 +33,8 @@ export interface Terminal {
   note(note: Note, about: string): void;
   /** Lines that are typed from here on, until Ctrl+D. */
   typed(): AsyncIterable<string>;
+  /** They come from a command before a `|`. */
+  isPiped: boolean;
   /** Ctrl+C. */
   signal: AbortSignal;
 }

@@ -134,6 +134,7 @@ export class Shell extends Changing {
       clients: this.cluster.client,
       signal: running.interrupting.signal,
       typed: () => running.input.lines(),
+      isPiped: given !== undefined,
       out: text => text.split('\n').forEach(line => this.#say('out', line)),
       err: text => text.split('\n').forEach(line => this.#say('err', line)),
       record: line => this.#say('record', line),

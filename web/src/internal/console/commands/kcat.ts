@@ -16,6 +16,8 @@ import { Thrown } from '../../wire/errors.js';
 const UNKNOWN_TOPIC = 'Broker: Unknown topic or partition';
 /** How often it is looked whether everything is read. */
 const LOOK_EVERY = 200;
+/** librdkafka's defaults. */
+const READING = { 'isolation.level': 'read_committed', 'auto.offset.reset': 'latest' };
 
 export const kcat: Command = {
   name: 'kcat',
@@ -33,7 +35,7 @@ export const kcat: Command = {
       if (given.has('Q')) return await queryOffsets(given.all('t'), around);
       if (given.has('G')) return await join(given, around);
       if (given.text('t') === undefined) throw new Misused('Error: -t <topic> missing');
-      return await (given.has('P') ? produce(given, around, over) : consume(given, around));
+      return await (isProducing(given, around) ? produce(given, around, over) : consume(given, around));
     } catch (error) {
       if (!(error instanceof Thrown)) throw error;
       around.err(`% ERROR: ${error.message}`);
@@ -41,6 +43,13 @@ export const kcat: Command = {
     }
   },
 };
+
+/** Without a mode it writes what is piped to it. */
+function isProducing(given: Lettered, { isPiped, err }: Around): boolean {
+  if (given.has('P') || given.has('C')) return given.has('P');
+  if (!given.has('q')) err(`% Auto-selecting ${isPiped ? 'Producer' : 'Consumer'} mode (use -P or -C to override)`);
+  return isPiped;
+}
 
 async function consume(given: Lettered, around: Around): Promise<number> {
   const topic = given.text('t')!;
@@ -59,8 +68,7 @@ async function consume(given: Lettered, around: Around): Promise<number> {
     .filter(partition => only === undefined || partition === Number(only))
     .map(partition => ({ topic, partition }));
   const places = await placesOf(given.text('o') ?? 'beginning', partitions, around);
-  const reset = given.text('o') === 'end' ? 'latest' : 'earliest';
-  const reader = kafkaOf(around).consumer({ config: { 'auto.offset.reset': reset, ...configOf(given) } });
+  const reader = kafkaOf(around).consumer({ config: { ...READING, ...configOf(given) } });
   await reader.assign(partitions);
   for (const place of places) await reader.seek(place);
   return read(reader, given, around);
@@ -84,18 +92,21 @@ async function placesOf(from: string, partitions: TopicPartition[], { asking }: 
   if (offset >= 0n) return all(offset);
   const [first, last] = [await at(EARLIEST), await at(LATEST)];
   return last.map(end => {
-    const least = first.find(({ partition }) => partition === end.partition)!.offset;
+    const least = first.find(({ topic, partition }) => topic === end.topic && partition === end.partition)!.offset;
     return { ...end, offset: end.offset + offset < least ? least : end.offset + offset };
   });
 }
 
 async function join(given: Lettered, around: Around): Promise<number> {
   const { err } = around;
-  const config = configOf(given);
-  if (given.text('o') === 'beginning') config['auto.offset.reset'] = 'earliest';
+  const from = given.text('o') ?? 'stored';
+  if (/^[se]@/.test(from)) {
+    err("% ERROR: -o ..@ timestamps can't be used with -G mode");
+    return 1;
+  }
   const reader = kafkaOf(around).consumer({
     groupId: given.text('G')!,
-    config: { 'group.protocol': 'classic', ...config },
+    config: { ...READING, 'group.protocol': 'classic', ...configOf(given) },
   });
   const names = (partitions: TopicPartition[]) =>
     partitions.map(({ topic, partition }) => `${topic} [${partition}]`).join(', ');
@@ -104,7 +115,11 @@ async function join(given: Lettered, around: Around): Promise<number> {
   if (!given.has('q')) err('% Waiting for group rebalance');
   await reader.subscribe({
     topics: await topicsOf(given.rest),
-    assigned: told('assigned'),
+    // With every rebalance, whatever the group has committed.
+    async assigned(partitions) {
+      told('assigned')(partitions);
+      if (from !== 'stored') for (const place of await placesOf(from, partitions, around)) await reader.seek(place);
+    },
     revoked: told('revoked'),
   });
   return read(reader, given, around);
@@ -176,7 +191,7 @@ async function produce(given: Lettered, around: Around, over: AbortSignal): Prom
   const config: Record<string, string> = { ...configOf(given), ...(codec ? { 'compression.type': codec } : {}) };
   const sender = kafkaOf(around).producer({ config });
   waits.lingerMs = Number(config['linger.ms'] ?? 0);
-  const [mark, fixed, most] = [given.text('K'), given.text('k'), Number(given.text('c') ?? Infinity)];
+  const [mark, fixed, most] = [given.text('K'), given.text('k'), Number(given.text('c'))];
   const partition = given.text('p');
   const headers = Object.entries(propertiesOf(given.all('H')));
   const ofNothing = given.has('Z') ? null : '';
@@ -186,6 +201,7 @@ async function produce(given: Lettered, around: Around, over: AbortSignal): Prom
     await sender.connect();
     note('reading', topic);
     for await (const line of typed()) {
+      if (line === '') continue;
       const at = mark === undefined ? -1 : line.indexOf(delimiter(mark));
       const value = at < 0 ? line : line.slice(at + delimiter(mark!).length);
       const message = {
@@ -203,7 +219,7 @@ async function produce(given: Lettered, around: Around, over: AbortSignal): Prom
           err(`% Delivery failed for message: ${error.message}`);
         });
       void waits.for(sent);
-      if (++number >= most) break;
+      if (++number === most) break;
     }
   } finally {
     await sender.disconnect();
