@@ -88,6 +88,20 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
       expect(await cutOff(tab, '.none')).toEqual([]);
       await tab.screenshot(`transactions-${language}-${width}`);
 
+      // It is told the same as after a time-out, and the screen has no producer to blame.
+      await tab.look(`
+        const other = new ottla.cluster.client.Kafka().producer({ config: { 'transactional.id': 'page' } });
+        await other.initTransactions();
+        await other.disconnect();`);
+      await press('B', 'begin');
+      await isAt('B', words.open);
+      await press('B', 'send');
+      await tab.until('B to be refused', `return root.querySelector('[data-producer=B] .failure') !== null`);
+      if (await tab.look(`return root.querySelector('[data-producer=B]').dataset.stage === 'broken'`))
+        await press('B', 'abort');
+      await tab.has('[data-producer=B]', 'transaction.timeout.ms');
+      await tab.screenshot(`transactions-late-${language}-${width}`);
+
       // Who browses the messages is told what a marker is.
       await tab.show('messages');
       await tab.has('.record-table', 'COMMIT');

@@ -20,6 +20,8 @@ export const transactionsEn = {
   'transactions.broken': 'Something was refused, so the transaction can only be aborted.',
   'transactions.fenced':
     'Another producer has its transactional.id. This one is a zombie: it can write nothing any more.',
+  'transactions.late':
+    'Its transaction was open for longer than transaction.timeout.ms, a minute, and the coordinator has aborted it; or a producer elsewhere has taken its transactional.id. It can write nothing any more.',
   'transactions.zombie': 'A later producer has taken the id. This one finds out when it next asks for something.',
   'transactions.log': 'The end of {partition}',
   'transactions.stable':

@@ -42,6 +42,8 @@ export interface Writer {
   sent: number;
   /** What the Java client would have thrown last. */
   exception?: string;
+  /** When it was fenced: then not by a producer of this screen. */
+  wasLast?: boolean;
 }
 
 export class Transacting extends Changing {
@@ -92,7 +94,7 @@ export class Transacting extends Changing {
       } catch (error) {
         const { code } = failureOf(error);
         writer.exception = (error as { exception?: string }).exception ?? code;
-        if (FENCING.includes(code)) writer.stage = 'fenced';
+        if (FENCING.includes(code)) [writer.stage, writer.wasLast] = ['fenced', writer === this.writers.at(-1)];
         else if (what === 'commit' && writer.exception === 'TimeoutException') writer.stage = 'committing';
         else if (writer.stage === 'open' || writer.stage === 'committing') writer.stage = 'broken';
       }

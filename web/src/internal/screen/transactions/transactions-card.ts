@@ -98,7 +98,7 @@ export class TransactionsCard extends Screen {
       ${writer === this.transacting.waiting ? awaited() : nothing}
       <div role="status">
         ${exception ? html`<p class="failure"><span aria-hidden="true">✕</span> <code>${exception}</code></p>` : nothing}
-        ${isTroubled ? html`<p>${text(`transactions.${stage}`)}</p>` : nothing}
+        ${isTroubled ? html`<p>${text(stage === 'fenced' && writer.wasLast ? 'transactions.late' : `transactions.${stage}`)}</p>` : nothing}
       </div>
       ${!isLast && stage !== 'fenced' ? html`<p class="quiet-words">${text('transactions.zombie')}</p>` : nothing}
     </li>`;
