@@ -244,16 +244,19 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
       await writer.beginTransaction();
       await writer.send({ topic: 't', messages: [{ value: 'open', partition: 0 }] });
       await writer.disconnect();
-      const value = new Uint8Array(1);
-      const sendByte = byte => producer.send({ topic: 't', messages: [{ value: value.fill(byte), partition: 0 }] });
+      const [value, timestamp] = [new Uint8Array(1), new Date()];
+      const sendByte = byte => {
+        timestamp.setMilliseconds(byte);
+        return producer.send({ topic: 't', messages: [{ value: value.fill(byte), timestamp, partition: 0 }] });
+      };
       await Promise.all([65, 66].map(sendByte));
       const config = { 'isolation.level': 'read_committed', 'auto.offset.reset': 'earliest' };
       const [consumer, had] = [kafka.consumer({ config }), []];
       await consumer.assign([{ topic: 't', partition: 0 }]);
-      for await (const { message } of consumer) if (had.push(text(message.value)) === 2) break;
+      for await (const { message } of consumer) if (had.push(text(message.value) + message.timestamp.getMilliseconds()) === 2) break;
       await cluster.stop();
       return had;`);
-    expect(found).toEqual(['A', 'B']);
+    expect(found).toEqual(['A65', 'B66']);
   });
 
   test.each(['consumer', 'classic'])(

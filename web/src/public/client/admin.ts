@@ -18,7 +18,11 @@ export class Admin {
     for (const topic of topics) await this.clients.call('createTopic', [topic]);
   }
 
-  async deleteTopics({ topics }: { topics: string[] }): Promise<void> {
+  async deleteTopics(options: { topics: string[] }): Promise<void> {
+    checkNames('options', options, { topics: 1 });
+    const { topics } = options;
+    // A text would be taken letter by letter.
+    if (!Array.isArray(topics)) throw invalid('topics come in an array');
     for (const topic of topics) await this.clients.call('deleteTopic', [topic]);
   }
 

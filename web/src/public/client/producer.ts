@@ -120,11 +120,17 @@ export class Producer implements AsyncDisposable {
   }
 }
 
-/** It reaches the engine after `send` has returned, and its caller may have filled the same bytes anew by then. */
+/** It reaches the engine after `send` has returned, and its caller may have filled the same bytes or date anew by then. */
 function copyOf(record: NewRecord): NewRecord {
   const own = (part: unknown) => (part instanceof Uint8Array && part.length > 0 ? new Uint8Array(part) : part);
-  const { key, value, headers } = record;
+  const { key, value, headers, timestamp } = record;
   const ownHeaders =
     Array.isArray(headers) && headers.map(header => (Array.isArray(header) ? header.map(own) : header));
-  return { ...record, key: own(key), value: own(value), ...(ownHeaders && { headers: ownHeaders }) } as NewRecord;
+  return {
+    ...record,
+    key: own(key),
+    value: own(value),
+    ...(ownHeaders && { headers: ownHeaders }),
+    ...(timestamp instanceof Date && { timestamp: new Date(timestamp) }),
+  } as NewRecord;
 }
