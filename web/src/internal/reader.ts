@@ -32,6 +32,12 @@ export interface Reading {
 
 /** Records in one read, and at most in the table. */
 export const RECORDS_MAX = 100;
+/** Fewer are kept once their batches take so much unpacked: a few kilobytes in a log may be 64 MiB here. */
+const KEPT_BYTES_MAX = 64 << 20;
+/** What JavaScript takes for a record or a header beside its bytes, about. */
+const OBJECT_BYTES = 100;
+/** Partitions that are read side by side. Each may hold `KEPT_BYTES_MAX`. */
+const READ_AT_ONCE = 4;
 /** How far back the newest are looked for, in each partition, where not every record is wanted. */
 const SEARCHED_MAX = 10_000;
 const FETCH_BYTES = 1 << 20;
@@ -44,7 +50,7 @@ const FOLLOW_WAIT_MS = 2_000;
 const FOLLOW_WAIT_MIN_MS = 250;
 
 export interface Read {
-  /** Up to `RECORDS_MAX`: the newest first from 'newest', otherwise the oldest first. */
+  /** As many as are `foremost`: the newest first from 'newest', otherwise the oldest first. */
   records: ReadRecord[];
   /** Where following goes on. */
   ends: Map<number, bigint>;
@@ -55,20 +61,56 @@ export interface Read {
 export async function read(reading: Reading, start: Start): Promise<Read> {
   const ends = new Map<number, bigint>();
   let seen = 0;
-  const parts = await Promise.all(
-    reading.partitions.map(async partition => {
-      const { records, end, count } = await readPartition(reading, partition, start);
-      ends.set(partition, end);
-      seen += count;
-      return records;
-    }),
-  );
-  const ascending = parts.flat().sort(byTime);
-  return {
-    records: start.from === 'newest' ? ascending.reverse().slice(0, RECORDS_MAX) : ascending.slice(0, RECORDS_MAX),
-    ends,
-    seen,
+  let records: ReadRecord[] = [];
+  const order = start.from === 'newest' ? (a: ReadRecord, b: ReadRecord) => byTime(b, a) : byTime;
+  const left = reading.partitions.values();
+  const readLeft = async () => {
+    for (const partition of left) {
+      const found = await readPartition(reading, partition, start);
+      ends.set(partition, found.end);
+      seen += found.count;
+      const both = [...records, ...found.records].sort(order);
+      // What one partition gives stays whole: the record that was sought may be its latest by the clock.
+      records = records.length > 0 ? foremost(both) : both;
+    }
   };
+  await Promise.all(Array.from({ length: READ_AT_ONCE }, readLeft));
+  return { records, ends, seen };
+}
+
+/** The first of them, as many as the page keeps. */
+export function foremost(records: readonly ReadRecord[]): ReadRecord[] {
+  return records.slice(0, filledAt(records));
+}
+
+const hindmost = (records: ReadRecord[]) => foremost(records.reverse()).reverse();
+
+/** How many of them leave room for no more; undefined where all do not. */
+function filledAt(records: readonly ReadRecord[]): number | undefined {
+  const batches = new Set<Batch>();
+  let bytes = 0;
+  for (const [at, { batch }] of records.entries()) {
+    if (!batches.has(batch)) bytes += unpackedBytes(batch);
+    batches.add(batch);
+    const next = records[at + 1];
+    if (at + 1 === RECORDS_MAX || (bytes >= KEPT_BYTES_MAX && !(next && batches.has(next.batch)))) return at + 1;
+  }
+  return undefined;
+}
+
+const unpacked = new WeakMap<Batch, number>();
+
+/** A record keeps its whole batch. */
+function unpackedBytes(batch: Batch): number {
+  let bytes = unpacked.get(batch);
+  if (bytes !== undefined) return bytes;
+  bytes = 0;
+  for (const { key, value, headers } of batch.records) {
+    bytes += OBJECT_BYTES + (key?.length ?? 0) + (value?.length ?? 0);
+    for (const [name, of] of headers) bytes += OBJECT_BYTES + name.length + (of?.length ?? 0);
+  }
+  unpacked.set(batch, bytes);
+  return bytes;
 }
 
 /**
@@ -132,13 +174,12 @@ async function readPartition(reading: Reading, partition: number, start: Start) 
     if (fetched === undefined) break;
     offset = fetched.next;
     count += fetched.count;
-    records = records.concat(fetched.records);
-    if (start.from === 'newest') records = records.slice(-RECORDS_MAX);
-    const isEnough = start.from !== 'newest' && records.length >= RECORDS_MAX;
+    records = (start.from === 'newest' ? hindmost : foremost)(records.concat(fetched.records));
+    const isEnough = start.from !== 'newest' && filledAt(records) !== undefined;
     if (isEnough || offset >= fetched.highWatermark) break;
   }
 
-  const wantsOlder = () => mayFetch() && records.length < RECORDS_MAX && count < SEARCHED_MAX;
+  const wantsOlder = () => mayFetch() && filledAt(records) === undefined && count < SEARCHED_MAX;
   // A log is only read forwards, and offsets do not tell where compaction has left records: so by halves, the newer first.
   const addOlder = async (from: bigint, before: bigint): Promise<void> => {
     if (from >= before || !wantsOlder()) return;
@@ -151,7 +192,7 @@ async function readPartition(reading: Reading, partition: number, start: Start) 
     await addOlder(fetched.next, middle);
     if (!wantsOlder()) return;
     count += fetched.count;
-    records = fetched.records.concat(records).slice(-RECORDS_MAX);
+    records = hindmost(fetched.records.concat(records));
   };
   if (start.from === 'newest') {
     const near = within(bounds, bounds.highWatermark - BigInt(SEARCHED_MAX));

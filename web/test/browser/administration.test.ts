@@ -112,6 +112,13 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
     ]);
     expect(await violations(tab)).toEqual([]);
     await tab.screenshot('messages-found');
+
+    // A field would drop the carriage return, and the record go under another key.
+    await tab.look(
+      `await ottla.cluster.produce({ topic: 'found', partition: 1, records: [{ key: 'k\\r', value: 'needle too' }] })`,
+    );
+    await tab.click('.record-table tbody tr', 'needle too');
+    await tab.has('.again button:disabled', 'Edit it first');
   });
 
   test('a group is moved to earlier records after a preview, and deleted', async () => {

@@ -138,7 +138,10 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
         `return [...root.querySelectorAll('.record-table .value')].map(cell => cell.textContent.trim()).join() === of`,
         orders.map(order => `order ${order}`).join(),
       );
-    await tab.show('messages');
+    await tab.look('location.hash = of', '#live/messages/orders/7/0');
+    await tab.has('.absent');
+    await tab.choose('[name=from]', 'newest');
+    await tab.has('.record-table .value', 'order 15');
     await tab.choose('[name=from]', 'offset');
     await tab.fill('[name=offset]', '6');
     await tab.choose('.records [name=partition]', '1');

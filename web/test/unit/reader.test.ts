@@ -54,6 +54,15 @@ describe('one read', () => {
     expect((await read(reading, { from: 'offset', offset: 99n })).records).toEqual([]);
   });
 
+  test('the record that is sought is among them, though all after it are older by the clock', async () => {
+    const reading = await topicOf(1, 0);
+    const records = Array.from({ length: 200 }, (_, at) => ({ value: String(at), timestamp: 1_000 - at }));
+    await reading.cluster.produce({ topic: 't', partition: 0, records });
+    const [topic] = await reading.cluster.topics();
+    const found = await read({ ...reading, topic: topic! }, { from: 'offset', offset: 3n });
+    expect(values(found.records).at(-1)).toBe('3');
+  });
+
   test('a batch that begins earlier gives only the records asked for', async () => {
     const reading = await topicOf(1, 0);
     await reading.cluster.produce({ topic: 't', partition: 0, records: ['a', 'b', 'c'].map(value => ({ value })) });
@@ -114,12 +123,16 @@ test('text is found in keys, values and headers, in capitals or not', () => {
 describe('where a fetch brings only so many bytes', () => {
   const range = (from: number, count: number) => Array.from({ length: count }, (_, at) => from + at);
 
-  /** A batch of `bytes` at each of the offsets. `brought` has how many came with each fetch. */
-  async function logOf(offsets: number[], bytes: number) {
+  /** A batch of `bytes` at each of the offsets, which unpacks to `value`. `brought` has how many came with each fetch. */
+  async function logOf(offsets: number[], bytes: number, value = new Uint8Array(bytes)) {
     const reading = await topicOf(1, 0);
     const highWatermark = (reading.topic.partitions[0]!.highWatermark = BigInt(offsets.at(-1)! + 1));
     const all = offsets.map(
-      at => ({ lastOffset: BigInt(at), records: [{ offset: BigInt(at), timestamp: new Date(at) }] }) as Batch,
+      at =>
+        ({
+          lastOffset: BigInt(at),
+          records: [{ offset: BigInt(at), timestamp: new Date(at), key: null, value, headers: [] }],
+        }) as unknown as Batch,
     );
     const brought: number[] = [];
     reading.cluster.fetch = async ({ offset, maxBytes }) => {
@@ -147,6 +160,26 @@ describe('where a fetch brings only so many bytes', () => {
     expect(records.length).toBeGreaterThanOrEqual(50);
     expect(records.map(({ record }) => Number(record.offset))).toEqual(records.map((_, at) => 4_998 - 2 * at));
     expect(brought.length).toBeLessThanOrEqual(128);
+  });
+
+  test.each([
+    ['newest', 299],
+    ['oldest', 0],
+  ] as const)('what unpacks to much is kept up to 64 MiB, however many partitions: the %s', async (from, offset) => {
+    const { reading } = await logOf(range(0, 300), 1 << 20, new Uint8Array(16 << 20));
+    const [first] = reading.topic.partitions;
+    const partitions = range(0, 50);
+    reading.topic.partitions = partitions.map(partition => ({ ...first!, partition }));
+    const { fetch } = reading.cluster;
+    let [under, most] = [0, 0];
+    reading.cluster.fetch = async request => {
+      most = Math.max(most, ++under);
+      const fetched = await fetch(request).finally(() => under--);
+      return { ...fetched, batches: fetched.batches.map(batch => ({ ...batch })) };
+    };
+    const { records } = await read({ ...reading, partitions }, { from });
+    expect(records.map(({ record }) => Number(record.offset))).toEqual(Array(4).fill(offset));
+    expect(most).toBe(4);
   });
 
   test('a search goes back only so far', async () => {

@@ -7,7 +7,11 @@ afterEach(() => void vi.useRealTimers());
 /** How many rows are drawn each time, of a full table into which so many records come at one beat after the other. */
 function drawn(arrivals: number[], isInUse = false): number[] {
   const counts: number[] = [];
-  const rows: Rows<number> = new Rows({ draw: () => counts.push(rows.drawn.length), isInUse: () => isInUse });
+  const rows: Rows<number> = new Rows({
+    draw: () => counts.push(rows.drawn.length),
+    isInUse: () => isInUse,
+    foremost: all => all.slice(0, 100),
+  });
   rows.replace([...Array(100).keys()]);
   rows.reach(99);
   for (const more of arrivals) {

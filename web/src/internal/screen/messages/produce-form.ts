@@ -294,14 +294,18 @@ export class ProduceForm extends Screen {
   }
 }
 
-/** What can be typed of a record; undefined: some of it is no text, a header has no value, or there are too many. */
+/**
+ * What can be typed of a record. Undefined: some of it is no text, or has a line break that its field would change; a header has no
+ * value, or there are too many.
+ */
 function textsOf({ key, value, headers }: StoredRecord) {
   const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
   const textOf = (bytes: Uint8Array | null) => bytes && decoder.decode(bytes);
   try {
     if (headers.length > HEADERS_MAX || headers.some(([, content]) => content === null)) return undefined;
     const texts = headers.map(([name, content]): [string, string] => [name, textOf(content)!]);
-    return { key: textOf(key), value: textOf(value), headers: texts };
+    const all = { key: textOf(key), value: textOf(value), headers: texts };
+    return /\r/.test(`${all.key}${all.value}`) || /[\r\n]/.test(texts.join()) ? undefined : all;
   } catch {
     return undefined;
   }

@@ -11,6 +11,7 @@ import {
   byTime,
   containing,
   follow,
+  foremost,
   read,
   type ReadRecord,
   type RecordPlace,
@@ -43,6 +44,7 @@ export class RecordTable extends Screen {
   #isScrolled = false;
   readonly #rows = new Rows<ReadRecord>({
     draw: () => this.requestUpdate(),
+    foremost,
     isInUse: () => this.#isScrolled || this.querySelector('tbody:focus-within') !== null,
   });
   #failure: Failure | undefined;
@@ -364,8 +366,7 @@ export class RecordTable extends Screen {
   };
 
   #onPartition = (event: Event) => {
-    const { value } = event.target as HTMLSelectElement;
-    this.#partition = value === '' ? undefined : Number(value);
+    this.#partition = partitionOf((event.target as HTMLSelectElement).value);
     this.#submit();
   };
 
@@ -386,6 +387,8 @@ export class RecordTable extends Screen {
     this.#offset = String(form.get('offset') ?? this.#offset);
     this.#time = String(form.get('time') ?? this.#time);
     this.#text = String(form.get('text') ?? '');
+    // An address may have named one that is not among the choices.
+    this.#partition = partitionOf(String(form.get('partition') ?? ''));
     void this.#read();
   };
 
@@ -401,6 +404,8 @@ export class RecordTable extends Screen {
     if (read) this.#goTo(read);
   };
 }
+
+const partitionOf = (chosen: string) => (chosen === '' ? undefined : Number(chosen));
 
 function isSame(a: ReadRecord, b: ReadRecord | undefined): boolean {
   return a.partition === b?.partition && a.record.offset === b.record.offset;

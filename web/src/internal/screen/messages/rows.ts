@@ -4,15 +4,15 @@
  * Laying out all of them holds a page up, and where records pour in they are gone before anybody could scroll to them.
  */
 
-import { RECORDS_MAX } from '../../reader.js';
-
 /** A few more than the table's box shows. */
 const IN_SIGHT = 15;
 /** Partitions answer one by one, a busy topic's a hundred times a second; all of them are drawn together. */
 export const BEAT_MS = 150;
 
-interface Table {
+interface Table<Row> {
   draw(): void;
+  /** The first of them, as many as it keeps. */
+  foremost(rows: readonly Row[]): Row[];
   /** Somebody has scrolled down, or is in a row: nothing is taken from under them. */
   isInUse(): boolean;
 }
@@ -27,7 +27,7 @@ export class Rows<Row> {
   #arrived: readonly Row[] = [];
   #beat: ReturnType<typeof setTimeout> | undefined;
 
-  constructor(private readonly table: Table) {}
+  constructor(private readonly table: Table<Row>) {}
 
   get drawn(): readonly Row[] {
     return this.all.slice(0, this.#count);
@@ -46,7 +46,7 @@ export class Rows<Row> {
   }
 
   prepend(more: readonly Row[]): void {
-    this.#arrived = [...more, ...this.#arrived].slice(0, RECORDS_MAX);
+    this.#arrived = this.table.foremost([...more, ...this.#arrived]);
     this.#drawSoon();
   }
 
@@ -65,7 +65,7 @@ export class Rows<Row> {
     const isFlood = arrived > IN_SIGHT && !this.table.isInUse();
     this.#count = isFlood ? IN_SIGHT : this.drawn.length + Math.max(arrived, IN_SIGHT);
     if (!isFlood) this.#moved += arrived;
-    this.all = [...this.#arrived, ...this.all].slice(0, RECORDS_MAX);
+    this.all = arrived > 0 ? this.table.foremost([...this.#arrived, ...this.all]) : this.all;
     this.#arrived = [];
     this.#beat = undefined;
     this.table.draw();
