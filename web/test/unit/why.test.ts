@@ -83,7 +83,9 @@ test('a broker that is paused, full or far away is why', () => {
   quorum.trouble(3, { isPaused: true });
   expect(why(quorum, { inSync: [1, 2] }, { 1: 5, 2: 5 })).toEqual(['committed', 'out(paused)']);
   quorum.trouble(1, { isPaused: true });
-  expect(why(quorum)).toEqual(['paused(replaced)']);
+  expect(why(quorum)).toEqual(['paused(no-majority)']);
+  quorum.trouble(3, { isPaused: false });
+  expect([why(quorum), why(quorum, { inSync: [1] })]).toEqual([['paused(replaced)'], ['paused']]);
 });
 
 test('too few in sync commit nothing more', () => {

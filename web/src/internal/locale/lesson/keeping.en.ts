@@ -22,7 +22,7 @@ export const keepingEn = {
     'The old prices of milk are gone. The tombstone stays for a day, so that readers hear of it.',
   'lesson.compaction.belief': '“A compacted topic has each key once.” A key may be there several times.',
   'lesson.compaction.real':
-    'Here a segment holds 300 bytes; by default `segment.bytes` is 1 GiB, so small topics may stay uncleaned for up to 7 days (`segment.ms`). The cleaner starts when half of a log is new (`min.cleanable.dirty.ratio`), and tombstones go after `delete.retention.ms`.',
+    'Here a segment holds 300 bytes; by default `segment.bytes` is 1 GiB, so a small topic stays uncleaned until a record comes after 7 days (`segment.ms`) and begins a new segment. The cleaner starts when half of a log is new (`min.cleanable.dirty.ratio`), and tombstones go after `delete.retention.ms`.',
 
   'lesson.retention.title': 'Old records go in pieces',
   'lesson.retention.ask': 'When is an old record deleted?',

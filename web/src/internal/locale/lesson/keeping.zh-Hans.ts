@@ -22,7 +22,7 @@ export const keepingZhHans: Record<keyof typeof keepingEn, Message> = {
   'lesson.compaction.4.seen': '牛奶的旧价格没有了。墓碑会留一天，好让消费者知道这件事。',
   'lesson.compaction.belief': '“压实过的主题里，每个键只有一条。”同一个键仍可能有多条。',
   'lesson.compaction.real':
-    '这里一段只有 300 字节；`segment.bytes` 默认是 1 GiB，所以小主题可能长达 7 天（`segment.ms`）都不清理。日志有一半是新的时才开始清理（`min.cleanable.dirty.ratio`），墓碑在 `delete.retention.ms` 之后删除。',
+    '这里一段只有 300 字节；`segment.bytes` 默认是 1 GiB，所以小主题要等 7 天（`segment.ms`）之后再来一条消息、开始新的一段，才会清理。日志有一半是新的时才开始清理（`min.cleanable.dirty.ratio`），墓碑在 `delete.retention.ms` 之后删除。',
 
   'lesson.retention.title': '旧消息按段删除',
   'lesson.retention.ask': '旧消息什么时候被删除？',

@@ -102,5 +102,5 @@ export const replicasEn = {
   'lesson.election.5.seen': 'They follow the new leader, and cut milk off. It is gone for good.',
   'lesson.election.belief': '“With three replicas nothing can be lost.” One setting is enough.',
   'lesson.election.real':
-    '`unclean.leader.election.enable` is false unless you set it. Leave it so, and bring back a broker of the ELR: `kafka-topics --describe` lists them.',
+    '`unclean.leader.election.enable` is false unless you set it. Leave it so, and bring back the brokers of the ELR: `kafka-topics --describe` lists them. One that was stopped cleanly leads at once; after crashes Kafka waits for all.',
 } as const;

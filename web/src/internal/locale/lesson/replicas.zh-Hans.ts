@@ -92,5 +92,5 @@ export const replicasZhHans: Record<keyof typeof replicasEn, Message> = {
   'lesson.election.5.seen': '它们追随新的领导者，把牛奶截掉。牛奶永远丢了。',
   'lesson.election.belief': '“有三个副本就不会丢数据。”改错一个配置就够了。',
   'lesson.election.real':
-    '`unclean.leader.election.enable` 默认是 false。保持不变，并让 ELR 中的 Broker 恢复运行：`kafka-topics --describe` 会列出它们。',
+    '`unclean.leader.election.enable` 默认是 false。保持不变，并让 ELR 中的 Broker 恢复运行：`kafka-topics --describe` 会列出它们。正常关闭过的 Broker 一回来就能当领导者；如果是崩溃，Kafka 要等它们全部回来。',
 };

@@ -11,7 +11,7 @@ export const whyEn = {
   'cause.candidates':
     'Only a replica that is in sync may lead: the others may lack records that were acknowledged. In sync: {inSync}.',
   'cause.committed':
-    'Nothing that was written is lost when one broker dies: all replicas in sync ({inSync}) have every record, and one of them leads on.',
+    'Nothing that was written is lost when one broker dies: all replicas in sync ({inSync}) have every record.',
   'cause.alone':
     'Readers see everything that was written, but broker {inSync} alone is in sync: records may be lost with its disk.',
   'cause.held':

@@ -11,7 +11,7 @@ export const whyZhHans: Record<keyof typeof whyEn, Message> = {
   'cause.vote': '只有控制器能指定领导者。各 Broker 正在投票选出控制器。',
   'cause.election': '控制器 Broker {controller} 即将指定新的领导者。',
   'cause.candidates': '只有同步副本才能成为领导者：其他副本可能缺少已确认的消息。同步副本：{inSync}。',
-  'cause.committed': '一个 Broker 崩溃不会丢失已写入的消息：所有同步副本（{inSync}）都有全部消息，由其中一个继续领导。',
+  'cause.committed': '一个 Broker 崩溃不会丢失已写入的消息：所有同步副本（{inSync}）都有全部消息。',
   'cause.alone': '消费者能看到全部已写入的消息，但只有 Broker {inSync} 是同步副本：它的磁盘一旦丢失，消息也可能丢失。',
   'cause.held': '日志已写到位移 {end}，但消费者只能看到位移 {watermark}（高水位）之前的消息。',
   'cause.too-few':

@@ -34,7 +34,7 @@ export function causesOf(asked: Asked): Cause[] {
   const { standings, partition } = asked;
   const leader = standings.find(({ id }) => id === partition.leader);
   if (!leader || leader.state === 'down') return [leaderless(asked)];
-  if (leader.state === 'paused') return [cause('paused', { broker: leader.id }, [cause('replaced')])];
+  if (leader.state === 'paused') return [cause('paused', { broker: leader.id }, successor(asked))];
   return [watermark(asked, leader), ...outOfSync(asked, leader)];
 }
 
@@ -71,6 +71,13 @@ function leaderless({ standings, partition: { inSync, replicas } }: Asked): Caus
     broker => brokerTrouble(standings, broker, controller) ?? cause('starting', { broker: broker.id }),
   );
   return cause('leaderless', {}, [cause('candidates', { inSync: list(inSync) }, troubles)]);
+}
+
+/** What becomes of a leader that is silent. */
+function successor({ standings, partition: { inSync } }: Asked): Cause[] {
+  const voting = noController(standings);
+  if (voting.key === 'no-majority') return [voting];
+  return inSync.length > 1 ? [cause('replaced')] : [];
 }
 
 function noController(standings: readonly BrokerStanding[]): Cause {
