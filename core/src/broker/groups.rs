@@ -166,7 +166,8 @@ mod tests {
                 .then(|| asked.answer::<kafka_wire::OffsetCommitResponse>().topics[0].partitions[0].error_code)
         };
         let refused = (0..20).find_map(|number| Some((number, commit(long(number))?)));
-        assert_eq!((refused, commit("g".repeat(256))), (Some((11, ErrorCode::InvalidCommitOffsetSize.code())), None));
+        assert_eq!(refused, Some((11, ErrorCode::InvalidCommitOffsetSize.code())));
+        assert_eq!([long(0), "g".repeat(256)].map(commit), [None; 2], "neither adds anything");
 
         // 1.67 MB are left, and an id that is given out begins with the client's.
         let mut request = kafka_wire::JoinGroupRequest::default();

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use super::{Coordinator, group::consumer::ConsumerMember};
+use super::{Coordinator, group::consumer::ConsumerMember, offsets::CommittedOffset};
 
 /// So much of a group's id takes no more than an offset does anyway.
 const GROUP_ID_BYTES_FREE: usize = 256;
@@ -26,6 +26,15 @@ impl Coordinator {
         let committed = self.recorded().offsets().iter().map(|(id, offsets)| repeated_bytes(id, offsets.len()));
         let pending = self.recorded().pending_groups().map(|id| repeated_bytes(id, 1));
         committed.chain(pending).fold(bytes, usize::saturating_add)
+    }
+
+    /// What a commit of these would add to `kept_bytes`. Outside a transaction they take the place of those before.
+    pub fn added_bytes(&self, id: &str, offsets: &[CommittedOffset], is_pending: bool) -> usize {
+        let known = self.recorded().offsets().get(id).filter(|_| !is_pending && id.len() > GROUP_ID_BYTES_FREE);
+        let is_new = |of: &&CommittedOffset| {
+            known.is_none_or(|known| !known.contains_key(&(Arc::clone(&of.topic), of.partition)))
+        };
+        repeated_bytes(id, offsets.iter().filter(is_new).count())
     }
 }
 
@@ -53,6 +62,6 @@ pub fn subscription_bytes<'a>(names: impl IntoIterator<Item = &'a str>) -> usize
 
 /// What a long id adds to the records of so many offsets. A commit says it once; each record repeats it, and the records that
 /// remove offsets are made all at once.
-pub fn repeated_bytes(group: &str, offsets: usize) -> usize {
+fn repeated_bytes(group: &str, offsets: usize) -> usize {
     group.len().saturating_sub(GROUP_ID_BYTES_FREE).saturating_mul(offsets)
 }

@@ -79,7 +79,9 @@ impl Truncation {
             next,
             now,
         };
-        if !log.producers.is_empty() {
+        // T2: a transaction whose marker is cut off is open again, though its producer may have expired.
+        let mut aborted = log.segments_from(base).flat_map(|segment| segment.aborted().iter());
+        if !log.producers.is_empty() || aborted.any(|aborted| aborted.last_offset >= to) {
             truncation.look_for_snapshots(log);
         }
         Some(truncation)

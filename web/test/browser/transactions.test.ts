@@ -24,6 +24,24 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
   });
   afterEach(() => expect(tab.errors).toEqual([]));
 
+  // The broker says the same as after a time-out, which would take a minute.
+  test('no producer is blamed where the screen has started no later one', async () => {
+    await tab.look(`await (await ottla.ready).createTopic({ name: 'late', partitions: 1 })`);
+    await tab.show('transactions');
+    await tab.choose('#topic', 'late');
+    await tab.click('#start-producer');
+    await tab.click('[data-stage=ready] [data-step=begin]');
+    await tab.click('[data-stage=open] [data-step=send]');
+    await tab.has('.transaction-log', 'A1');
+    await tab.look(`
+      const other = new ottla.cluster.client.Kafka().producer({ config: { 'transactional.id': 'page' } });
+      await other.initTransactions();
+      await other.disconnect();`);
+    await tab.click('[data-step=commit]');
+    await tab.has('[data-stage=fenced]', 'transaction.timeout.ms');
+    await tab.screenshot('transactions-late');
+  });
+
   for (const [language, width, words] of plainOnlyIn('zh-Hans', [
     ['en', 1280, { topic: 'payments', ready: 'ready', open: 'in a transaction', fenced: 'zombie', not: 'not seen' }],
     ['zh-Hans', 360, { topic: 'refunds', ready: '就绪', open: '事务进行中', fenced: '僵尸', not: '看不到' }],
@@ -87,20 +105,6 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
       expect(await violations(tab)).toEqual([]);
       expect(await cutOff(tab, '.none')).toEqual([]);
       await tab.screenshot(`transactions-${language}-${width}`);
-
-      // It is told the same as after a time-out, and the screen has no producer to blame.
-      await tab.look(`
-        const other = new ottla.cluster.client.Kafka().producer({ config: { 'transactional.id': 'page' } });
-        await other.initTransactions();
-        await other.disconnect();`);
-      await press('B', 'begin');
-      await isAt('B', words.open);
-      await press('B', 'send');
-      await tab.until('B to be refused', `return root.querySelector('[data-producer=B] .failure') !== null`);
-      if (await tab.look(`return root.querySelector('[data-producer=B]').dataset.stage === 'broken'`))
-        await press('B', 'abort');
-      await tab.has('[data-producer=B]', 'transaction.timeout.ms');
-      await tab.screenshot(`transactions-late-${language}-${width}`);
 
       // Who browses the messages is told what a marker is.
       await tab.show('messages');

@@ -27,10 +27,7 @@ use kafka_wire_core::KafkaEncode;
 use super::{Ask, Handled};
 use crate::{
     broker::{Topics, groups::Groups},
-    coordinator::{
-        kept::repeated_bytes,
-        offsets::{CommittedOffset, Committing},
-    },
+    coordinator::offsets::{CommittedOffset, Committing},
     error::ErrorCode,
     ids::*,
     turn::Turn,
@@ -75,8 +72,9 @@ impl Groups {
         };
         let group = Arc::from(&*request.group_id);
         let committed = self
-            .check_room_for(repeated_bytes(&group, offsets.len()), (&group, ""))
-            .or(Err(ErrorCode::InvalidCommitOffsetSize))
+            .coordinator(topics, &group)
+            .map(|found| found.added_bytes(&group, &offsets, producer.is_some()))
+            .and_then(|added| self.check_room_for(added, (&group, "")).or(Err(ErrorCode::InvalidCommitOffsetSize)))
             .and_then(|()| self.coordinator(topics, &group))
             .and_then(|found| found.commit(turn.now, &group, committing, offsets));
         let mut results = match committed {

@@ -78,19 +78,23 @@ fn a_cut_goes_by_no_snapshot_behind_which_something_is_gone() {
 /// T2: else the next leader's marker would end nothing, and readers would be given what was aborted.
 #[test]
 fn a_cut_that_takes_a_marker_opens_its_transaction_again_though_its_producer_has_expired() {
-    let mut follower = Follower::new(1);
-    let now = follower.world.now.wall;
-    let marker = TransactionMarker { producer_id: 8, producer_epoch: 0, coordinator_epoch: 0, is_committed: false };
-    follower.give(transactional(2, now, (8, 0, 0)));
-    follower.give(marker.batch(now));
-    follower.settle();
-    follower.log.expire_producers(Timestamp(now.0 + 86_400_001));
-    assert_eq!(follower.log.producers().len(), 0);
-    assert_eq!((follower.truncate(2), follower.log.last_stable_offset(2)), (2, 0));
-    follower.settle();
-    follower.epoch += 1;
-    follower.give(marker.batch(now));
-    assert_eq!(follower.log.active.aborted().count(), 1);
+    // Below the high watermark it is cut after an unclean election.
+    for (is_committed, high_watermark) in [(true, 2), (false, 2), (false, 3)] {
+        let mut follower = Follower::new(1);
+        let now = follower.world.now.wall;
+        let marker = TransactionMarker { producer_id: 8, producer_epoch: 0, coordinator_epoch: 0, is_committed };
+        follower.give(transactional(2, now, (8, 0, 0)));
+        follower.give(marker.batch(now));
+        follower.settle();
+        follower.log.on_high_watermark(high_watermark);
+        follower.log.expire_producers(Timestamp(now.0 + 86_400_001));
+        assert_eq!(follower.log.producers().len(), 0);
+        assert_eq!((follower.truncate(2), follower.log.last_stable_offset(2)), (2, 0));
+        follower.settle();
+        follower.epoch += 1;
+        follower.give(marker.batch(now));
+        assert_eq!(follower.log.active.aborted().count(), u32::from(!is_committed));
+    }
 }
 
 /// S1: whatever happens to a call of the cut or of what follows it, the log is what it was, up to the cut at least; or

@@ -69,7 +69,8 @@ fn too_dirty(topics: &Topics, partition: &Partition, now: Timestamp) -> Option<S
     let stable = partition.last_stable_offset();
     let lag = time::long_millis(config.compaction_lag_min);
     let cleaned_to = topics.dir.compacted_to(partition.id());
-    let settled = sealed(log).take_while(|(segment, end)| *end <= stable && age(segment, now) >= lag);
+    let settled =
+        sealed(log).take_while(|(segment, end)| *end <= stable && (*end <= cleaned_to || age(segment, now) >= lag));
     let (clean, dirty): (Vec<_>, Vec<_>) = settled.partition(|(_, end)| *end <= cleaned_to);
     let bytes = |segments: &[(&Segment, i64)]| segments.iter().map(|(segment, _)| segment.size()).sum::<u64>();
     let (clean, dirty) = (bytes(&clean), bytes(&dirty));

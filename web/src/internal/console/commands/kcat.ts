@@ -104,6 +104,8 @@ async function join(given: Lettered, around: Around): Promise<number> {
     err("% ERROR: -o ..@ timestamps can't be used with -G mode");
     return 1;
   }
+  // A slip of the pen is told before the group's members have rebalanced for it.
+  if (from !== 'stored') await placesOf(from, [], around);
   const reader = kafkaOf(around).consumer({
     groupId: given.text('G')!,
     config: { ...READING, 'group.protocol': 'classic', ...configOf(given) },

@@ -22,7 +22,7 @@ export const transactionsZhHans: Record<keyof typeof transactionsEn, Message> = 
   'transactions.broken': '有内容被拒绝，这个事务只能中止。',
   'transactions.fenced': '另一个生产者占用了它的 transactional.id。它成了僵尸，再也写不进任何内容。',
   'transactions.late':
-    '它的事务持续时间超过了 transaction.timeout.ms（一分钟），已被协调器中止；也可能是别处的生产者占用了它的 transactional.id。它再也写不进任何内容。',
+    '它的事务持续时间超过了 transaction.timeout.ms（一分钟），已被协调者中止；也可能是别处的生产者占用了它的 transactional.id。它再也写不进任何内容。',
   'transactions.zombie': '后来的生产者已占用这个 id。它下一次发出请求时才会知道。',
   'transactions.log': '{partition} 的末尾',
   'transactions.stable':
