@@ -7,7 +7,6 @@ use crate::record::BatchError;
 
 /// Magic, then version 1 and the oldest version that can read it, 1.
 const STREAM_HEAD: [u8; 16] = [0x82, b'S', b'N', b'A', b'P', b'P', b'Y', 0, 0, 0, 0, 1, 0, 0, 0, 1];
-const MAGIC_BYTES: usize = 8;
 const BLOCK_BYTES: usize = 32 << 10;
 
 pub(super) fn compress(bytes: &[u8]) -> Vec<u8> {
@@ -22,13 +21,11 @@ pub(super) fn compress(bytes: &[u8]) -> Vec<u8> {
 
 pub(super) fn decompress(mut bytes: &[u8], bytes_max: usize) -> Result<Vec<u8>, BatchError> {
     let mut all = Vec::new();
-    if !bytes.starts_with(&STREAM_HEAD[..MAGIC_BYTES]) {
+    if !bytes.starts_with(&STREAM_HEAD[..8]) {
         append_block(&mut all, bytes, bytes_max)?;
         return Ok(all);
     }
-    take(&mut bytes, MAGIC_BYTES)?;
-    let (version, _oldest) = (take_array(&mut bytes)?, take(&mut bytes, 4)?);
-    require(i32::from_be_bytes(version) >= 1)?;
+    take(&mut bytes, STREAM_HEAD.len())?;
     while !bytes.is_empty() {
         // One stream may follow another.
         if let Some(rest) = bytes.strip_prefix(&STREAM_HEAD) {

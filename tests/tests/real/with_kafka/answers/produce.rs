@@ -177,9 +177,9 @@ fn wrong_batches_that_kafka_takes() {
     }
 }
 
-/// A broker that took what snappy-java cannot read would stop every Java consumer there.
+/// snappy-java has a check of it, and does not run that on the first head of a stream.
 #[test]
-fn a_snappy_stream_is_of_version_1_or_later() {
+fn a_snappy_stream_may_say_any_version() {
     const HEADER_BYTES: usize = 61;
     let mut both = Both::connect();
     both.create("snappy-versions", 1, &[]);
@@ -192,7 +192,7 @@ fn a_snappy_stream_is_of_version_1_or_later() {
             let request = producing("snappy-versions", 0, batch.bytes());
             side.ask(12, &request).answer().expect("an answer").responses[0].partition_responses[0].error_code == 0
         });
-        assert_eq!(taken, [version >= 1; 2], "version {version}");
+        assert_eq!(taken, [true; 2], "version {version}");
     }
 }
 
