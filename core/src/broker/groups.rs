@@ -14,7 +14,7 @@ use crate::{
     wire::Api,
 };
 
-/// Of all that its coordinators keep for clients (P3).
+/// Of the `kept_bytes` of all its coordinators together (P3).
 const METADATA_BYTES_MAX: usize = 64 * 1024 * 1024;
 /// So much a member may always have: nobody counts for it, and those that have much cannot lock it out.
 pub(super) const METADATA_BYTES_FREE: usize = 4 * 1024;

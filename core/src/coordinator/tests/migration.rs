@@ -288,13 +288,15 @@ fn a_group_that_is_classic_again_knows_all_that_its_members_can() {
 #[test]
 fn what_members_say_is_bounded_though_they_choose_their_ids() {
     // P3
-    let (mut stage, _) = Stage::mixed();
+    let (mut stage, first) = Stage::mixed();
     let before = stage.coordinator.kept_bytes(("g", "same"));
-    let said = joining(0, "same", &[]).protocols[0].1.len() + ["same", "c", "range"].concat().len();
+    let bytes_of = |id: &str| joining(0, id, &[]).protocols[0].1.len() + [id, "c", "range"].concat().len();
+    let (classic, said) = (bytes_of(&first.member), bytes_of("same"));
     stage.joined("same", &[]);
     let counted = [("g", "same"), ("h", "same")].map(|but| stage.coordinator.kept_bytes(but));
     assert_eq!(counted, [before, before + said]);
-    assert!(before + said - stage.coordinator.kept_bytes(("g", "m")) > subscription_bytes(["t"]));
+    let subscribed = "m".len() + beating("m", 0, &[]).client_id.len() + subscription_bytes(["t"]);
+    assert_eq!((before, stage.coordinator.kept_bytes(("g", "m"))), (subscribed + classic, said + classic));
     let (mut stage, _) = Stage::of_one();
     stage.ask_to_join(joining(7, "", &vec![0; 300_000]));
     assert!(stage.beat(&beating("m", 0, &[])).unwrap_err().message.ends_with("is too large."));

@@ -151,8 +151,6 @@ fn a_lower_minimum_commits_nothing_where_it_comes_with_the_news_of_another_leade
         image.apply(&MetadataRecord::PartitionChange(alone), 100);
         broker.turn(|topics, turn| topics.follow(turn, &image, 101, Some(1)));
         broker.append(PARTITION.topic, 0, &[1, 2]);
-        // Nobody is about to be in sync again.
-        broker.now.monotonic = Instant::from_millis(60_000);
 
         let leader = BrokerId(leader);
         let elected = PartitionChangeRecord { leader, isr: Some(vec![leader]), ..change };
