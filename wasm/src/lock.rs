@@ -3,7 +3,7 @@
 //! A lock goes with its holder, however that ends. A page that was just reloaded may come before its former self is
 //! quite gone, so that a lock in use is asked for a moment longer.
 
-use std::{cell::RefCell, pin::pin, time::Duration};
+use std::{pin::pin, time::Duration};
 
 use futures::{
     channel::oneshot,
@@ -39,39 +39,47 @@ impl Drop for WebLock {
 }
 
 impl WebLock {
-    /// `None`: somebody else has held it for as long as `patience`.
+    /// `None`: somebody else has it, and has kept it for as long as `patience`.
     ///
     /// # Errors
     /// This page has no Web Locks, or is refused them, as where site data is blocked.
     pub async fn take(name: &str, patience: Duration) -> Result<Option<Self>, JsValue> {
-        let (granted, is_granted) = oneshot::channel();
-        let granted = RefCell::new(Some(granted));
-        let callback = Closure::<dyn FnMut(JsValue) -> Promise>::new(move |_| {
-            let mut granted = granted.borrow_mut().take();
+        // Only the browser can say that somebody has it, no clock can: a busy one takes seconds to grant a free lock.
+        if let Some(free) = Self::request(name, "ifAvailable", &JsValue::TRUE).await? {
+            return Ok(Some(free));
+        }
+        let controller = AbortController::new()?;
+        match select(pin!(Self::request(name, "signal", &controller.signal())), pin!(clock::patience(patience))).await {
+            Either::Left((granted, _)) => granted,
+            Either::Right(_) => {
+                controller.abort();
+                Ok(None)
+            }
+        }
+    }
+
+    /// With one option of the platform's. `None`: it was asked for `ifAvailable`, and is not.
+    async fn request(name: &str, option: &str, value: &JsValue) -> Result<Option<Self>, JsValue> {
+        let (answer, answered) = oneshot::channel();
+        let mut answer = Some(answer);
+        let callback = Closure::<dyn FnMut(JsValue) -> Promise>::new(move |granted: JsValue| {
             Promise::new(&mut |resolve, _| {
-                // Nobody waits any more: the lock is let go of at once.
+                // Where nobody waits any more, the lock is let go of at once.
                 let lock = Self { release: resolve };
-                if let Some(granted) = granted.take() {
-                    drop(granted.send(lock));
+                if let Some(answer) = answer.take() {
+                    drop(answer.send((!granted.is_null()).then_some(lock)));
                 }
             })
         });
-        let (options, controller) = (js_sys::Object::new(), AbortController::new()?);
-        js_sys::Reflect::set(&options, &"signal".into(), &controller.signal())?;
+        let options = js_sys::Object::new();
+        js_sys::Reflect::set(&options, &option.into(), value)?;
         let held = manager()?.request(name, &options, callback.as_ref().unchecked_ref())?;
         // Rejected where it was given up or refused. The callback lives for as long as the platform may call it.
         spawn_local(async move {
             let _ = JsFuture::from(held).await;
             drop(callback);
         });
-        match select(is_granted, pin!(clock::patience(patience))).await {
-            Either::Left((granted, _)) => granted.map(Some).map_err(|_| JsValue::UNDEFINED),
-            Either::Right(((), is_granted)) => {
-                controller.abort();
-                drop(is_granted);
-                Ok(None)
-            }
-        }
+        answered.await.map_err(|_| JsValue::UNDEFINED)
     }
 }
 

@@ -36,16 +36,22 @@ export async function removeCluster(name: string): Promise<void> {
   const locks = (globalThis.navigator as Partial<Navigator> | undefined)?.locks;
   if (!locks || typeof indexedDB === 'undefined') throw new OttlaError('no-storage');
   await released(name);
-  const signal = AbortSignal.timeout(PATIENCE_MS);
+  const remove = async (lock: Lock | null) => {
+    if (!lock) return false;
+    await Promise.all(databases(name).map(removeDatabase));
+    // Last: without it, what an import has left on the first shelf would be taken for the cluster.
+    await removeDatabase(`ottla-${name}.shelf`);
+    return true;
+  };
+  let signal: AbortSignal | undefined;
   try {
-    await locks.request(lockOf(name), { signal }, async () => {
-      await Promise.all(databases(name).map(removeDatabase));
-      // Last: without it, what an import has left on the first shelf would be taken for the cluster.
-      await removeDatabase(`ottla-${name}.shelf`);
-    });
+    // Only the browser can say that somebody has it, no clock can: a busy one takes seconds to grant a free lock.
+    if (await locks.request(lockOf(name), { ifAvailable: true }, remove)) return;
+    signal = AbortSignal.timeout(PATIENCE_MS);
+    await locks.request(lockOf(name), { signal }, remove);
   } catch (error) {
     if (error instanceof OttlaError) throw error;
-    if (!signal.aborted) throw new OttlaError('no-storage', String(error));
+    if (!signal?.aborted) throw new OttlaError('no-storage', String(error));
     throw new OttlaError('in-use', `'${name}' is open in another tab`);
   }
 }

@@ -125,6 +125,23 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
     expect(found).toEqual({ deleted: 'nothing', inUse: 'in-use', isSoon: true });
   });
 
+  test('a browser that is slow to grant a free lock is not taken for another tab', async () => {
+    const found = await inPage(`
+      // As on a busy machine, and for longer than another tab is waited for.
+      const { request } = LockManager.prototype;
+      LockManager.prototype.request = async function (...given) {
+        await rest(2_000);
+        return request.apply(this, given);
+      };
+      const deleted = await refusal(Cluster.delete('slow-lock'));
+      const start = withoutWorker(() => Cluster.start({ name: 'slow-lock', brokers: 1 }));
+      const started = await refusal(start.then(cluster => cluster.stop()));
+      LockManager.prototype.request = request;
+      return { deleted, started };
+    `);
+    expect(found).toEqual({ deleted: 'nothing', started: 'nothing' });
+  });
+
   test('a call can be given up, and a connection carries raw bytes', async () => {
     const found = await inPage(`
       const cluster = await Cluster.start({ storage: 'memory' });
