@@ -18,7 +18,7 @@ use ottla_js::error::Refusal;
 
 use super::{Cluster, Told};
 use crate::{
-    broker,
+    broker, clock,
     convert::{self, GroupView},
     together,
 };
@@ -51,7 +51,7 @@ impl Cluster {
             }
             Some(())
         };
-        select(pin!(dismissal), sleep(DISMISSAL)).await;
+        select(pin!(dismissal), pin!(clock::patience(DISMISSAL))).await;
     }
 
     async fn groups_where(&self, is_meant: fn(&ListedGroup) -> bool) -> Result<Vec<GroupView>, Refusal> {

@@ -131,9 +131,12 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
   });
 
   test('the keyboard stays near Stop when a program ends by itself', async () => {
-    await run('await new Promise(done => setTimeout(done, 5_000));');
+    await run(`const admin = new (require('kafkajs').Kafka)({ brokers: ['broker-1:9092'] }).admin();
+      while (!(await admin.listTopics()).includes('end')) await new Promise(done => setTimeout(done, 100));
+      await admin.disconnect();`);
     await tab.driver.press('Escape');
     await tab.tabTo('.code .buttons button:not(.primary)');
+    await tab.look(`await (await ottla.ready).createTopic({ name: 'end' })`);
     await note('Finished');
     expect(await tab.look('return root.activeElement?.id')).toBe('code-keys');
   });

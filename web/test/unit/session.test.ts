@@ -38,7 +38,8 @@ describe('a second tab', () => {
     await session.start('copy');
     await session.reset();
     door.started[2]!.cluster.end({ reason: 'panicked' });
-    await vi.waitFor(() => expect(session.cluster).toBe(door.started[3]?.cluster ?? null));
+    await expect.poll(() => door.started).toHaveLength(4);
+    await expect.poll(() => session.cluster).toBe(door.started[3]!.cluster);
     await session.delete();
     await session.start();
     const copy = 'default-copy-1';
@@ -111,22 +112,22 @@ describe('a worker that dies', () => {
   test('is started again once, and the page says so', async () => {
     const { session, door } = await started();
     door.started[0]!.cluster.end({ reason: 'panicked', message: 'assertion failed: watermark' });
-    await vi.waitFor(() => expect(door.started).toHaveLength(2));
-    await vi.waitFor(() => expect(session.life.at).toBe('running'));
+    await expect.poll(() => door.started).toHaveLength(2);
+    await expect.poll(() => session.life.at).toBe('running');
     expect(session.notices.shown[0]).toMatchObject({
       kind: 'crashed',
       ended: { message: 'assertion failed: watermark' },
     });
 
     door.started[1]!.cluster.end({ reason: 'panicked', message: 'again' });
-    await vi.waitFor(() => expect(session.life).toMatchObject({ at: 'ended', ended: { message: 'again' } }));
+    await expect.poll(() => session.life).toMatchObject({ at: 'ended', ended: { message: 'again' } });
     expect(door.started).toHaveLength(2);
   });
 
   test('because it was killed stays dead until it is asked for', async () => {
     const { session, door } = await started();
     door.started[0]!.cluster.end({ reason: 'killed' });
-    await vi.waitFor(() => expect(session.life.at).toBe('ended'));
+    await expect.poll(() => session.life.at).toBe('ended');
     await session.start();
     expect(session.life.at).toBe('running');
   });
@@ -290,7 +291,7 @@ test('an address does not wait for the topics while no broker serves', async () 
   for (const name of ['a', 'b']) await cluster.createTopic({ name });
   await session.live.lookAtTopics();
   for (const id of [1, 2, 3]) await cluster.killBroker(id);
-  await vi.waitFor(() => expect(session.live.state).toBe('down'), 3_000);
+  await expect.poll(() => session.live.state).toBe('down');
   cluster.topics = () => new Promise(() => {});
   await session.open('b', { partition: 0, offset: 0n });
   expect(session.selected).toBe('b');

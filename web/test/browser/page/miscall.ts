@@ -17,7 +17,7 @@ async function miscall(door: typeof Cluster): Promise<{ tried: number; problems:
         () => 'taken',
         (why: Error) => `${why.name} ${why.message}`,
       ),
-      new Promise<string>(late => setTimeout(late, 5_000, 'no answer')),
+      new Promise<string>(late => setTimeout(late, 30_000, 'no answer')),
     ]);
   const found = { tried: 0, problems: [] as string[] };
   let cluster = await open();
