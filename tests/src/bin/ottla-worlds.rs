@@ -32,7 +32,10 @@ fn main() -> ExitCode {
         let _ = writeln!(text, "{line}");
         text
     });
-    if let Err(why) = fs::write(&out, format!("{text}journal\n{}", journal())) {
+    let text = format!("{text}journal\n{}", journal());
+    // Tests include the file, and are built anew whenever it is written.
+    let is_there = fs::read_to_string(&out).is_ok_and(|there| there == text);
+    if !is_there && let Err(why) = fs::write(&out, text) {
         eprintln!("{}: {why}", out.display());
         return ExitCode::FAILURE;
     }

@@ -19,6 +19,8 @@ use std::{
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Tool {
+    /// rustfmt and clippy, which rustup's minimal profile lacks.
+    Linters,
     WasmTarget,
     /// Those of macOS and Windows.
     OtherTargets,
@@ -60,6 +62,9 @@ impl Toolbox {
     }
 
     fn get_quick_ones(&self, wanted: &BTreeSet<Tool>) {
+        if wanted.contains(&Tool::Linters) {
+            self.settle(Tool::Linters, rust::get_linters().map(|()| PathBuf::new()));
+        }
         if wanted.contains(&Tool::WasmTarget) {
             self.settle(Tool::WasmTarget, rust::get_target(rust::WASM_TARGET).map(|()| PathBuf::new()));
         }
@@ -116,7 +121,7 @@ impl Tool {
 
     fn variable(self) -> Option<&'static str> {
         match self {
-            Self::WasmTarget | Self::OtherTargets | Self::NodePackages => None,
+            Self::Linters | Self::WasmTarget | Self::OtherTargets | Self::NodePackages => None,
             Self::WasmBindgen | Self::WasmPack | Self::ChineseFont => None,
             Self::Chromium => Some("OTTLA_CHROMIUM"),
             Self::Chromedriver => Some("OTTLA_CHROMEDRIVER"),

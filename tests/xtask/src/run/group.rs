@@ -87,6 +87,9 @@ fn wait(child: &mut Child, log: &File, patience: Duration) -> io::Result<End> {
         }
         thread::sleep(GLANCE);
     }
+    // Asked first: a browser is in a group of its own, and is ended by who started it.
+    signal(child.id(), Signal::Terminate);
+    thread::sleep(GRACE);
     signal(child.id(), Signal::Kill);
     child.wait()?;
     Ok(End::Silent)
@@ -141,15 +144,17 @@ mod tests {
     #[test]
     fn a_hanging_program_is_ended_with_its_children() {
         let dir = tempfile::tempdir().unwrap();
-        let alive = dir.path().join("alive");
-        // The grandchild would say that it lived a second longer than its group may.
-        let script = format!("(sleep 1; touch '{}') & sleep 60", alive.display());
+        // The grandchild does not hear when it is asked to end, and would say that it has outlived its group.
+        let script = "(trap '' TERM; for _ in $(seq 600); do sleep 0.1; test -e over && touch alive; done) & sleep 60";
         let start = Instant::now();
-        let end = run_within(Command::new("sh").args(["-c", &script]), &log(), Duration::from_millis(200)).unwrap();
+        let mut hanging = Command::new("sh");
+        let end =
+            run_within(hanging.args(["-c", script]).current_dir(&dir), &log(), Duration::from_millis(200)).unwrap();
         assert!(matches!(end, End::Silent), "{end:?}");
         assert!(start.elapsed() < Duration::from_secs(20));
-        thread::sleep(Duration::from_millis(1500));
-        assert!(!alive.exists());
+        File::create(dir.path().join("over")).unwrap();
+        thread::sleep(Duration::from_secs(1));
+        assert!(!dir.path().join("alive").exists());
     }
 
     #[test]

@@ -1,4 +1,4 @@
-//! The compiler: targets beside this machine's, and what it is told.
+//! The compiler: its linters, targets beside this machine's, and what it is told.
 
 use std::{env, ffi::OsString, path::PathBuf, process::Command};
 
@@ -22,6 +22,18 @@ pub fn lint_level() -> &'static [&'static str] {
 
 fn is_untried(version: &str) -> bool {
     version.split('.').nth(1).and_then(|minor| minor.parse::<u32>().ok()).is_some_and(|minor| minor > NEWEST_LINTED)
+}
+
+/// Fetched when they are missing, as a target is.
+pub fn get_linters() -> Result<(), String> {
+    for (command, component) in [("fmt", "rustfmt"), ("clippy", "clippy")] {
+        if run::output(&mut run::cargo(&[command, "--version"])).is_none() {
+            println!("getting Rust's {component}");
+            run::succeeds(&mut run::command("rustup", &["component", "add", component]))
+                .map_err(|why| format!("{component} is missing and rustup does not get it: {why}"))?;
+        }
+    }
+    Ok(())
 }
 
 /// Fetched when it is missing. Where there is no rustup, the toolchain must have brought it.

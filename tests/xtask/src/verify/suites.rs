@@ -70,14 +70,16 @@ const WITHOUT_BROWSERS: [&str; 6] = ["--exclude", "ottla-js", "--exclude", "ottl
 const ALL: &[Suite] = {
     use {Effort::*, Lane::*, Work::*};
     &[
-        Suite::new("rustfmt", Cargo, Fast, Programs(rustfmt)),
+        Suite::new("rustfmt", Cargo, Fast, Programs(rustfmt)).needs(&[Tool::Linters]),
         Suite::new("licences", Cargo, Fast, Here(licences::licences)),
-        Suite::new("clippy", Cargo, Fast, Programs(clippy)),
+        Suite::new("clippy", Cargo, Fast, Programs(clippy)).needs(&[Tool::Linters]),
         Suite::new("cargo test", Cargo, Fast, Programs(native_tests)),
         Suite::new("mutants", Cargo, Full, Programs(mutants)),
         Suite::new("worlds", Cargo, Plain, Programs(of_worlds)),
-        Suite::new("clippy for wasm", Cargo, Plain, Programs(clippy_for_wasm)).needs(&[Tool::WasmTarget]),
-        Suite::new("other systems", Cargo, Full, Programs(clippy_for_other_systems)).needs(&[Tool::OtherTargets]),
+        Suite::new("clippy for wasm", Cargo, Plain, Programs(clippy_for_wasm))
+            .needs(&[Tool::Linters, Tool::WasmTarget]),
+        Suite::new("other systems", Cargo, Full, Programs(clippy_for_other_systems))
+            .needs(&[Tool::Linters, Tool::OtherTargets]),
         Suite::new("kcat", Cargo, Plain, Programs(with_kcat)).needs(&[Tool::Kcat]),
         Suite::new("Python's clients", Cargo, Plain, Programs(with_python)).needs(&[Tool::Python]),
         Suite::new("kafkajs", Cargo, Plain, Programs(with_kafkajs)).needs(&[Tool::NodePackages]),
@@ -155,13 +157,12 @@ fn clippy(_: &Toolbox, effort: Effort) -> Result<Vec<Command>, String> {
     Ok(vec![of("--all-targets"), of("--test=real")])
 }
 
+/// The core and the storage contract are linted too, as members of the workspace that these stand on.
 fn clippy_for_wasm(_: &Toolbox, _: Effort) -> Result<Vec<Command>, String> {
-    let mut libraries = run::cargo(&["clippy", "--package", "ottla-core", "--package", "ottla-contract"]);
-    libraries.args(["--target", rust::WASM_TARGET]).args(rust::lint_level());
     let mut wasm =
         run::cargo(&["clippy", "--package", "ottla-js", "--package", "ottla-wasm", "--package", "ottla-lab"]);
     wasm.args(["--all-targets", "--target", rust::WASM_TARGET]).args(rust::lint_level());
-    Ok(vec![libraries, wasm])
+    Ok(vec![wasm])
 }
 
 /// All of it is for macOS too, and for Windows what builds and serves the page. Nothing is linked, let alone run.
