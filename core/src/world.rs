@@ -304,6 +304,7 @@ impl World {
     /// What the servers have done since they were looked at last.
     fn examine(&mut self) {
         self.happenings.take(&self.servers);
+        self.invariants.count_step(self.now, self.schedule.len());
         self.invariants.after_step(self.now, &self.servers);
         self.servers.iter_mut().for_each(Server::forget_trace);
     }
@@ -332,8 +333,10 @@ impl World {
                 if is_quiet && self.visitors.iter().all(Visitor::has_read_all) && self.has_nothing_late() =>
             {
                 self.phase = Phase::Over;
-                self.note_phase();
                 self.invariants.at_the_end(self.now, &self.scenario.swarm, &self.servers, &self.history);
+                if self.violation().is_none() {
+                    self.note_phase();
+                }
             }
             _ => {}
         }

@@ -55,8 +55,8 @@ use crate::{
     trace::{Event, Traced},
 };
 
-/// Ticks at one moment after which a machine is said to go round for ever.
-const TICKS_MAX: u32 = 10_000;
+/// Steps at one moment, beside those that were scheduled before it, after which a machine is said to go round for ever.
+const TICKS_MAX: usize = 10_000;
 /// Every so many steps in which something happened a broker's memory is looked at.
 const MEMORY_EVERY: u32 = 16;
 
@@ -109,7 +109,8 @@ pub struct Invariants {
     looks: u32,
     /// S3: since an IO error no append is accepted, by server.
     has_failed: SortedMap<u32, bool>,
-    ticks: (Instant, u32),
+    /// P2: a moment, and how many more steps it may have.
+    steps_left: Option<(Instant, usize)>,
     /// Faults that happened, by code.
     pub faults: SortedMap<&'static str, u32>,
     /// Whole requests that reached a broker.
@@ -142,7 +143,7 @@ impl Invariants {
             memory: SortedMap::new(),
             looks: 0,
             has_failed: SortedMap::new(),
-            ticks: (Instant(0), 0),
+            steps_left: None,
             faults: SortedMap::new(),
             messages: 0,
             damage: Damage::default(),
@@ -204,15 +205,20 @@ impl Invariants {
 
     /// A script may do much at one moment, and comes to an end.
     pub(super) fn on_directed(&mut self) {
-        self.ticks.1 = 0;
+        self.steps_left = None;
+    }
+
+    /// P2. `scheduled`: how much is yet to happen, at whatever moment.
+    pub(super) fn count_step(&mut self, now: Instant, scheduled: usize) {
+        match &mut self.steps_left {
+            Some((at, 0)) if *at == now => self.violated(now, "P2", "a machine goes round at one moment".to_owned()),
+            Some((at, left)) if *at == now => *left -= 1,
+            other => *other = Some((now, TICKS_MAX + scheduled)),
+        }
     }
 
     /// Looks at what a step has done.
     pub(super) fn after_step(&mut self, now: Instant, servers: &[Server]) {
-        self.ticks = if self.ticks.0 == now { (now, self.ticks.1 + 1) } else { (now, 0) };
-        if self.ticks.1 > TICKS_MAX {
-            self.violated(now, "P2", "a machine goes round at one moment".to_owned());
-        }
         for (server, index) in servers.iter().zip(0..) {
             if !self.damage.is_on(index) {
                 let changed_at = self.quorum.voters_changed_at;

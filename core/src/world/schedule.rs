@@ -142,6 +142,10 @@ impl Schedule {
         }
     }
 
+    pub fn len(&self) -> usize {
+        self.order.len()
+    }
+
     pub fn next_at(&self) -> Option<Instant> {
         self.order.peek().map(|Reverse((at, ..))| *at)
     }

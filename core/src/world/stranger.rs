@@ -15,8 +15,16 @@ const RECORD_BYTES: usize = 20;
 /// Bytes of noise at most.
 const NOISE_BYTES: u64 = 400;
 
-/// One frame, made out of those that clients have sent.
-pub(super) fn frame(heard: &[Bytes], rng: &mut Rng) -> Bytes {
+/// Most frames are a copy of one that was heard, and all of a fault are made at once: longer ones are not taken.
+const HEARD_BYTES_MAX: usize = 64 << 10;
+
+/// So many frames, made out of those that clients have sent.
+pub(super) fn frames<'a>(heard: impl Iterator<Item = &'a Bytes>, count: u32, rng: &mut Rng) -> Vec<Bytes> {
+    let heard: Vec<Bytes> = heard.filter(|request| (1..=HEARD_BYTES_MAX).contains(&request.len())).cloned().collect();
+    (0..count).map(|_| frame(&heard, rng)).collect()
+}
+
+fn frame(heard: &[Bytes], rng: &mut Rng) -> Bytes {
     let heard = match heard.len() {
         0 => return noise(rng),
         len => &heard[rng.below(len as u64) as usize],
@@ -90,4 +98,19 @@ fn quorum_epoch_in(fetch: &[u8]) -> Option<Range<usize>> {
     // Behind the topic's id, the number of its partitions, and the index of the first.
     let at = fetch.windows(id.len()).position(|found| found == id)? + id.len() + 1 + 4;
     Some(at..at + 4)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_long_request_is_not_copied() {
+        let longest = |len| {
+            let made = frames([Bytes::from(vec![0; len])].iter(), 100, &mut Rng::new(1));
+            made.iter().map(Bytes::len).max()
+        };
+        assert_eq!(longest(HEARD_BYTES_MAX), Some(HEARD_BYTES_MAX));
+        assert!(longest(HEARD_BYTES_MAX + 1) < Some(4 + NOISE_BYTES as usize));
+    }
 }

@@ -24,7 +24,7 @@ use crate::{
     client::{
         Client, ClientAnswer, ClientCall, ClientError, ClientOptions, Question, Reply,
         consumer::{Consumer, Errand},
-        question::{Acks, CallId},
+        question::CallId,
         reply::{Fetched, RecordMetadata},
     },
     effect::Address,
@@ -98,14 +98,25 @@ struct Pending {
     what: What,
 }
 
+/// What records that are sent may be held to.
+#[derive(Clone, Copy, Debug)]
+struct Promised {
+    /// They go under a producer id.
+    is_once: bool,
+    /// An acknowledgement says that they stay.
+    is_kept: bool,
+}
+
+impl Promised {
+    const ALL: Self = Self { is_once: true, is_kept: true };
+}
+
 #[derive(Clone, Debug)]
 enum What {
     Send {
         key: Key,
         values: Vec<u64>,
-        acks: Acks,
-        /// An acknowledgement promises that they stay.
-        is_promised: bool,
+        promised: Promised,
     },
     Poll {
         key: Key,
@@ -187,12 +198,12 @@ impl Visitor {
         self.client = Client::new(ClientOptions { seed, ..self.options.clone() });
         for (_, Pending { begun, what }) in std::mem::take(&mut self.pending) {
             let sent = match what {
-                What::Send { key, values, acks, .. } => Some((key, values, acks)),
-                What::Move(Move::Send { key, values }) => Some((key, values, Acks::All)),
+                What::Send { key, values, promised } => Some((key, values, promised)),
+                What::Move(Move::Send { key, values }) => Some((key, values, Promised::ALL)),
                 _ => None,
             };
-            if let Some((key, values, acks)) = sent {
-                let operation = Operation::Send { key, values, outcome: Outcome::Unknown, is_once: acks == Acks::All };
+            if let Some((key, values, Promised { is_once, .. })) = sent {
+                let operation = Operation::Send { key, values, outcome: Outcome::Unknown, is_once };
                 history.push(Recorded { visitor: self.index, begun, ended: now, operation });
             }
         }
@@ -264,8 +275,8 @@ impl Visitor {
     pub(super) fn on_answer(&mut self, answer: ClientAnswer, now: Instant, history: &mut History) -> Vec<ClientCall> {
         let Some(Pending { begun, what }) = self.pending.remove(&answer.call) else { return Vec::new() };
         let (operation, next) = match what {
-            What::Send { key, values, acks, is_promised } => {
-                for operation in sent(key, &values, (acks, is_promised), &answer.result) {
+            What::Send { key, values, promised } => {
+                for operation in sent(key, &values, promised, &answer.result) {
                     history.push(Recorded { visitor: self.index, begun, ended: now, operation });
                 }
                 if self.work == Work::Reading {
@@ -354,12 +365,12 @@ pub(super) fn topic_name(topic: u32) -> String {
 fn sent(
     key: Key,
     values: &[u64],
-    (acks, is_promised): (Acks, bool),
+    Promised { is_once, is_kept }: Promised,
     result: &Result<Reply, ClientError>,
 ) -> Vec<Operation> {
     let outcome = |index: usize| match result {
         Ok(Reply::Produce(records)) => match &records[index] {
-            Ok(RecordMetadata { offset: Some(offset), .. }) if is_promised => Outcome::Acknowledged(*offset),
+            Ok(RecordMetadata { offset: Some(offset), .. }) if is_kept => Outcome::Acknowledged(*offset),
             Ok(_) => Outcome::Unknown,
             Err(why) => refused(why),
         },
@@ -376,7 +387,7 @@ fn sent(
         key,
         values: run.iter().map(|(value, _)| *value).collect(),
         outcome: run[0].1,
-        is_once: acks == Acks::All,
+        is_once,
     };
     outcomes.chunk_by(follows).map(operation).collect()
 }

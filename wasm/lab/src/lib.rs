@@ -42,6 +42,11 @@ fn bad_scenario(why: ScenarioError) -> Refusal {
     Refusal::new("bad-scenario", why.to_string())
 }
 
+/// Before all that changes a world: what is refused has not been done in part.
+fn check_memory() -> Result<(), Refusal> {
+    if memory::bytes() > MEMORY_BYTES_MAX { Err(Refusal::new("no-memory", "the Lab has taken 1 GiB")) } else { Ok(()) }
+}
+
 /// Calls are short and call nobody back, so none finds the timeline borrowed.
 #[wasm_bindgen]
 pub struct Lab(RefCell<Timeline>);
@@ -69,9 +74,7 @@ impl Lab {
 
     /// Goes on for at most so many steps.
     pub fn advance(&self, steps: f64, until: JsValue) -> Result<JsValue, JsValue> {
-        if memory::bytes() > MEMORY_BYTES_MAX {
-            return Err(Refusal::new("no-memory", "the Lab has taken 1 GiB").into());
-        }
+        check_memory()?;
         let JsUntil { events, at } = if until.is_undefined() { JsUntil::default() } else { from_js(until)? };
         let until = Until { events, at: at.map(moment) };
         let mut timeline = self.0.borrow_mut();
@@ -86,11 +89,14 @@ impl Lab {
     }
 
     /// Goes to the snapshot from which the moment is reached soonest, if that is nearer.
-    pub fn jump(&self, at: f64) {
+    pub fn jump(&self, at: f64) -> Result<(), JsValue> {
+        check_memory()?;
         self.0.borrow_mut().jump(moment(at));
+        Ok(())
     }
 
     pub fn command(&self, lines: &str) -> Result<(), JsValue> {
+        check_memory()?;
         Ok(self.0.borrow_mut().command(lines).map_err(bad_scenario)?)
     }
 

@@ -25,6 +25,16 @@ test('a command that comes when faults are over is not called unreadable', async
   await expect(branch.command('kill 1')).rejects.toEqual({ code: 'too-late' });
 });
 
+test('a command that is refused shows where the way has ended that it cut short', async () => {
+  const { lab, branch } = await opened();
+  vi.spyOn(lab, 'command').mockRejectedValue({ code: 'bad-scenario' });
+  const way = branch.seek(61 * SECOND);
+  await expect(branch.command('kill 1')).rejects.toEqual({ code: 'bad-scenario' });
+  expect(await way).toBe('superseded');
+  expect(branch.state.now).toBeGreaterThan(0);
+  expect(branch.state).toEqual(await lab.state());
+});
+
 test('a step is one input, and back is the moment of the event before', async () => {
   const { branch } = await opened();
   expect(await branch.step()).toBe('there');

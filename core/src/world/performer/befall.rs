@@ -2,8 +2,6 @@
 
 use std::time::Duration;
 
-use bytes::Bytes;
-
 use super::{
     super::{
         Phase, World,
@@ -134,10 +132,8 @@ impl World {
     }
 
     fn send_strangers(&mut self, server: u32, frames: u32) {
-        let last = self.network.links.values().map(|link| link.last_request.clone());
-        let heard: Vec<Bytes> = last.filter(|request| !request.is_empty()).collect();
-        let mut rng = Rng::new(self.rng.next_u64());
-        let frames = (0..frames).map(|_| stranger::frame(&heard, &mut rng)).collect();
+        let heard = self.network.links.values().map(|link| &link.last_request);
+        let frames = stranger::frames(heard, frames, &mut Rng::new(self.rng.next_u64()));
         self.meet_stranger(server, frames);
     }
 

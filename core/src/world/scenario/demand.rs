@@ -6,8 +6,11 @@ use super::{
     request::Request,
     words::{LINE_BYTES_MAX, Wrong},
 };
+use crate::world::fault::Fault;
 
 pub(super) const COMMANDS_MAX: usize = 8_000;
+/// Of strangers. Each may be a copy of 64 KiB, and all may be on their way at once.
+const FRAMES_MAX: u32 = 4_000;
 /// Of records, and of what is noted of each command each time it is done: all of it is kept in memory.
 const KEPT_BYTES_MAX: u64 = 64 << 20;
 /// What a record and a note take beside their words, about.
@@ -22,6 +25,7 @@ pub(in crate::world) struct Demand {
     commands: usize,
     text_bytes: usize,
     kept_bytes: u64,
+    frames: u32,
 }
 
 impl Demand {
@@ -37,6 +41,7 @@ impl Demand {
         let commands = self.commands + line.commands.len();
         let text_bytes = self.text_bytes + line_bytes + 1;
         let kept_bytes = self.kept_bytes + line.commands.iter().map(kept_bytes).sum::<u64>();
+        let frames = self.frames + line.commands.iter().map(frames).sum::<u32>();
         if line_bytes > LINE_BYTES_MAX {
             Err(format!("commands that go together have {LINE_BYTES_MAX} bytes at most, written out"))
         } else if commands > COMMANDS_MAX {
@@ -45,9 +50,19 @@ impl Demand {
             Err(format!("a script has {SCRIPT_BYTES_MAX} bytes at most, written out"))
         } else if kept_bytes > KEPT_BYTES_MAX {
             Err(format!("a script produces {} MiB at most", KEPT_BYTES_MAX >> 20))
+        } else if frames > FRAMES_MAX {
+            Err(format!("a script has {FRAMES_MAX} hostile frames at most"))
         } else {
-            Ok(Self { commands, text_bytes, kept_bytes })
+            Ok(Self { commands, text_bytes, kept_bytes, frames })
         }
+    }
+}
+
+fn frames(command: &Command) -> u32 {
+    match command {
+        Command::Fault(Fault::Hostile { frames, .. }) => *frames,
+        Command::Start(command) => frames(command),
+        _ => 0,
     }
 }
 

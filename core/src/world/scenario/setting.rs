@@ -188,7 +188,8 @@ pub(super) fn write(f: &mut fmt::Formatter<'_>, swarm: &Swarm, drawn: &Swarm) ->
             writeln!(f, "{} {value}", setting.name)?;
         }
     }
-    // The row has set one.
+    // Two of the settings have set one each.
+    drawn.config.retention_check = swarm.config.retention_check;
     apply_row(&mut drawn, swarm.row);
     for row in BrokerConfig::ROWS {
         let value = swarm.config.get(row.name);

@@ -39,6 +39,13 @@ fn whatever_a_swarm_has_can_be_said() {
     }
 }
 
+/// A config says whole milliseconds, and would be read after the setting.
+#[test]
+fn a_setting_that_is_a_config_too_is_said_once() {
+    let scenario = Scenario::parse("ottla 1\nretention.check 1500us\n").unwrap();
+    assert_eq!(said_again(&scenario), scenario);
+}
+
 /// What a range comes to is the seed's, and is said as a number.
 #[test]
 fn another_seed_draws_another_world_of_the_same_text() {
@@ -156,6 +163,7 @@ fn what_is_too_much_is_refused() {
     assert!(
         wrong(&format!("send t 0 producer=1 sequence=0 key={value} records=9")).starts_with("the keys of one batch")
     );
+    assert_eq!(wrong(&"hostile 1 frames=1000\n".repeat(5)), "a script has 4000 hostile frames at most");
     let deep = format!("ottla 1\n{}", "start ".repeat(1_000));
     assert_eq!(Scenario::parse(&deep).unwrap_err().why, "a command is started once");
 }

@@ -5,6 +5,7 @@ use crate::{
     time::Instant,
     world::{
         World,
+        happened::{What, Who},
         history::{Key, Operation, Outcome, Recorded},
         scenario::Scenario,
     },
@@ -70,6 +71,30 @@ fn a_last_record_that_is_refused_is_missed() {
     assert_eq!(world.violation().map(|violation| violation.code), Some("L3"));
 }
 
+/// The Lab says of that event that every check has passed.
+#[test]
+fn a_world_that_fails_its_last_checks_is_not_told_as_over() {
+    let last_phase = |refusals: &[(Key, ClientError)]| {
+        let mut world = World::new(Scenario::parse(FOUR).expect("it is a scenario"));
+        world.history.last_refusals.extend_from_slice(refusals);
+        world.run();
+        world.happened(Who::World).rev().find_map(|happened| match happened.what {
+            What::Phase(phase) => Some(phase),
+            _ => None,
+        })
+    };
+    assert_eq!([last_phase(&[]), last_phase(&[(KEY, ClientError::Disconnected)])], [Some("over"), Some("reading")]);
+}
+
+/// P2: what was on its way has an end, however much of it arrives at one moment.
+#[test]
+fn a_burst_is_not_taken_for_a_machine_that_goes_round() {
+    let text = "ottla 1\npieces bytes\nat 1s hostile 1 frames=1000\nwait 1s\n";
+    let mut world = World::new(Scenario::parse(text).expect("it is a scenario"));
+    world.run();
+    assert_eq!(world.violation(), None);
+}
+
 #[test]
 fn nothing_is_expected_of_a_topic_that_a_script_has_deleted() {
     assert_eq!(ending("at 8s delete topic stays-0\n", KEY), None);
@@ -82,6 +107,9 @@ fn what_a_script_may_do_breaks_nothing() {
         "at 6s alter topic stays-0 max.message.bytes=50",
         "at 6s alter topic stays-0 cleanup.policy=compact",
         "at 11999ms restart 1 for 1h",
+        "at 6s client visitor-1 max.request.size=10",
+        "at 1s client visitor-1 enable.idempotence=false\nat 3s cut broker-1>visitor-1 for 3s; cut broker-2>visitor-1 for 3s; \
+         cut broker-3>visitor-1 for 3s; cut broker-4>visitor-1 for 3s",
     ];
     for script in scripts {
         let text = format!("{FOUR}config min.insync.replicas=2\n{script}\n");

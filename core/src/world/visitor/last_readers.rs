@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use super::{Visitor, What, Work, records_of, topic_name};
+use super::{Promised, Visitor, What, Work, records_of, topic_name};
 use crate::{
     client::{
         ClientCall, ClientError, Question, Reply,
@@ -62,7 +62,8 @@ impl Visitor {
         let (record, wall) = (&mut records.records[0], Clock::default().now(now).wall);
         record.value = Content::Bytes(values[0].to_be_bytes().to_vec().into());
         record.timestamp = Some(Timestamp(wall.0 - DAY_MS));
-        self.ask(now, What::Send { key, values, acks: Acks::All, is_promised: true }, Question::Produce(records))
+        let promised = Promised { is_once: self.options.producer.is_idempotent, is_kept: true };
+        self.ask(now, What::Send { key, values, promised }, Question::Produce(records))
     }
 
     pub(super) fn on_last_sent(
@@ -79,8 +80,11 @@ impl Visitor {
         if let Some(reading) = self.unread.get_mut(&key) {
             reading.is_there = why.is_none();
         }
-        // A script may have set a topic so that it takes no such record.
-        let why = why.filter(|why| !matches!(why, ClientError::Kafka(error, _) if OF_THE_RECORD.contains(error)));
+        // A script may have set a topic or a producer so that it takes no such record.
+        let why = why.filter(|why| match why {
+            ClientError::Kafka(error, _) => !OF_THE_RECORD.contains(error),
+            why => !matches!(why, ClientError::TooLarge { .. }),
+        });
         history.last_refusals.extend(why.map(|why| (key, why)));
         self.ask_ends(now, key).into()
     }

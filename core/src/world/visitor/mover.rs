@@ -9,7 +9,7 @@
 
 use std::time::Duration;
 
-use super::{Visitor, What, name_of, sent, topic_name};
+use super::{Promised, Visitor, What, name_of, sent, topic_name};
 use crate::{
     client::{
         ClientCall, ClientError, Question, Reply,
@@ -211,7 +211,7 @@ impl Visitor {
             (Move::Send { key, values }, result) => {
                 let is_sent = |reply: &Reply| matches!(reply, Reply::Produce(all) if all.iter().all(Result::is_ok));
                 mover.has_failed |= !result.as_ref().is_ok_and(is_sent);
-                for operation in sent(key, &values, (Acks::All, true), result) {
+                for operation in sent(key, &values, Promised::ALL, result) {
                     history.push(Recorded { visitor: self.index, begun, ended: now, operation });
                 }
             }

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use bytes::{BufMut, Bytes, BytesMut};
 
-use super::{CHURNED, Pending, Visitor, What, topic_name};
+use super::{CHURNED, Pending, Promised, Visitor, What, topic_name};
 use crate::{
     client::{
         ClientCall, Question,
@@ -98,9 +98,12 @@ impl Visitor {
         let values: Vec<u64> = (0..count).map(|_| self.next_value()).collect();
         let acks = [Acks::All, Acks::All, Acks::All, Acks::Leader, Acks::None][self.rng.below(5) as usize];
         let records = self.records(swarm, now, (&topic_name(key.topic), key.partition), &values, acks);
-        // R11: what its leader alone has goes with it.
-        let is_promised = acks == Acks::All || !swarm.is_replicated();
-        self.ask(now, What::Send { key, values, acks, is_promised }, Question::Produce(records))
+        let promised = Promised {
+            is_once: acks == Acks::All && self.options.producer.is_idempotent,
+            // R11: what its leader alone has goes with it.
+            is_kept: acks == Acks::All || !swarm.is_replicated(),
+        };
+        self.ask(now, What::Send { key, values, promised }, Question::Produce(records))
     }
 
     pub(super) fn records(

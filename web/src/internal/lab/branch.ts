@@ -190,6 +190,8 @@ export class Branch extends Changing {
     try {
       await this.#give(lines, by);
     } catch (error) {
+      // A way that it was on has ended, and nobody has taken where.
+      this.state = await this.lab.state().catch(() => this.state);
       // The engine says it of a line, in which nothing is wrong.
       throw failureOf(error).code === 'bad-scenario' && this.state.phase !== 'faults' ? { code: 'too-late' } : error;
     } finally {

@@ -83,7 +83,6 @@ export const codesEn = {
   'invariant.Q11': 'Voters change one at a time, each change committed before the next.',
   'invariant.Q12': 'Asking for a pre-vote never raises the epoch.',
   'invariant.L11': 'Compaction and retention reach their bounds, and no file is left of what is gone.',
-  'invariant.L13': 'Throughput is back within 5 s after an overload ends.',
   'fault.N1': 'A message is lost.',
   'fault.N2': 'A message comes twice, the second perhaps after its connection or its sender’s incarnation ended.',
   'fault.N3': 'Messages are late and overtake each other.',

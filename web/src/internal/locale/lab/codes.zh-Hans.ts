@@ -73,7 +73,6 @@ export const codesZhHans: Record<keyof typeof codesEn, Message> = {
   'invariant.Q11': '投票者一次只变更一个，上一次变更提交之后才进行下一次。',
   'invariant.Q12': '预投票（pre-vote）从不提高纪元。',
   'invariant.L11': '压实和保留策略最终达到各自的界限，已删除的内容不留下任何文件。',
-  'invariant.L13': '过载结束后，吞吐量在 5 秒内恢复。',
   'fault.N1': '一条消息丢失。',
   'fault.N2': '一条消息到达两次，第二次可能在连接或发送方的那一世结束之后。',
   'fault.N3': '消息迟到，并且互相超越。',

@@ -227,7 +227,7 @@ export const labEn = {
   'break.done': 'Done at {time}:',
 
   'codes.title': 'What must stay true',
-  'codes.words': 'Checked after every step. A world that breaks one of them stands still.',
+  'codes.words': 'Checked while a world runs, or at its end. A world that breaks one of them stands still.',
   'codes.faults': 'What can go wrong',
 
   'notice.lab-opened': 'Seed {seed} is open, paused at the start.',

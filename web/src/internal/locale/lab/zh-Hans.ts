@@ -214,7 +214,7 @@ export const labZhHans: Record<keyof typeof labEn, Message> = {
   'break.done': '已在 {time} 执行：',
 
   'codes.title': '必须始终成立的不变量',
-  'codes.words': '每一步之后都会检查。一旦其中任何一条被破坏，模拟世界就停在原地。',
+  'codes.words': '模拟世界运行期间或结束时会检查这些不变量。一旦其中任何一条被破坏，模拟世界就停在原地。',
   'codes.faults': '可能出现的故障',
 
   'notice.lab-opened': '种子 {seed} 已打开，暂停在开头。',
