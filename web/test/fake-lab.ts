@@ -309,6 +309,7 @@ export class FakeLab implements RunningLab {
   #replica(): Replica {
     return {
       topic: this.#settings.get('topics') ?? 'orders',
+      topicId: 'AAAAAAAAAAAAAAAAAAAAAg',
       partition: 0,
       leader: 1,
       leaderEpoch: 0,

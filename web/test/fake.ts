@@ -213,9 +213,10 @@ export class FakeCluster implements RunningCluster {
   }
 
   async standings(topic?: string): Promise<BrokerStanding[]> {
-    const partitions = this.#topics.get(topic ?? '')?.topic.partitions ?? [];
+    const { id = '', partitions = [] } = this.#topics.get(topic ?? '')?.topic ?? {};
     const replicas = partitions.map(({ partition, leader, leaderEpoch, replicas, inSync, ...part }) => ({
       topic: topic!,
+      topicId: id,
       ...{ partition, leader, leaderEpoch, replicas, inSync },
       logStart: Number(part.logStart),
       highWatermark: Number(part.highWatermark),

@@ -46,6 +46,7 @@ struct JsRegistered {
 #[serde(rename_all = "camelCase")]
 pub struct JsReplica<'a> {
     topic: &'a str,
+    topic_id: String,
     partition: i32,
     /// -1: nobody that it knows of.
     leader: i32,
@@ -113,6 +114,7 @@ fn replica<'a>(
     let ids = |ids: &[BrokerId]| ids.iter().map(|id| id.0).collect();
     JsReplica {
         topic,
+        topic_id: found.id().topic.to_string(),
         partition: found.id().partition,
         leader: id_of(known.map_or(Some(own), |known| known.leader)),
         leader_epoch: known.map_or(found.leader_epoch(), |known| known.leader_epoch),

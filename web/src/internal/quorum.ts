@@ -7,17 +7,20 @@ export type Member = Pick<BrokerStanding, 'id' | 'state' | 'quorum' | 'trouble'>
 
 /** Who knows best: the leader of the latest epoch, else who is furthest in it. Undefined: nobody has a quorum. */
 export function spokesman<M extends Member>(members: readonly M[]): M | undefined {
+  return byKnowledge(members).find(({ quorum }) => quorum !== undefined);
+}
+
+/** Who knows best comes first. */
+function byKnowledge<M extends Member>(members: readonly M[]): M[] {
   const rank = ({ quorum, state }: Member): [number, number, number, number] =>
     quorum === undefined
       ? [-1, 0, 0, 0]
       : [state === 'down' ? 0 : 1, quorum.epoch, quorum.role === 'leader' ? 1 : 0, quorum.logEnd];
-  return members
-    .filter(({ quorum }) => quorum !== undefined)
-    .sort((a, b) => {
-      const [ofA, ofB] = [rank(a), rank(b)];
-      const at = ofA.findIndex((value, index) => value !== ofB[index]);
-      return at < 0 ? a.id - b.id : ofB[at]! - ofA[at]!;
-    })[0];
+  return members.toSorted((a, b) => {
+    const [ofA, ofB] = [rank(a), rank(b)];
+    const at = ofA.findIndex((value, index) => value !== ofB[index]);
+    return at < 0 ? a.id - b.id : ofB[at]! - ofA[at]!;
+  });
 }
 
 /** Who is active controller, as far as anybody who runs says so of itself. One that is paused or cut off may not know of a later one. */
@@ -81,8 +84,10 @@ export interface PartitionView {
 
 export function partitionsOf(hosts: readonly Host[]): PartitionView[] {
   const found = new Map<string, [host: Host, replica: Replica][]>();
+  const ids = topicIdsOf(hosts);
   for (const host of hosts)
     for (const replica of host.partitions) {
+      if (replica.topicId !== ids.get(replica.topic)) continue;
       const key = `${replica.topic} ${replica.partition}`;
       found.set(key, [...(found.get(key) ?? []), [host, replica]]);
     }
@@ -108,6 +113,14 @@ export function partitionsOf(hosts: readonly Host[]): PartitionView[] {
     };
   });
   return views.sort((a, b) => (a.topic < b.topic ? -1 : a.topic > b.topic ? 1 : a.index - b.index));
+}
+
+/** Which topic a name means. A broker that is paused, cut off or down may tell of one that was deleted and made anew since. */
+function topicIdsOf(hosts: readonly Host[]): Map<string, string> {
+  const bestLast = byKnowledge(hosts).reverse();
+  return new Map(
+    bestLast.flatMap(({ partitions }) => partitions.map(({ topic, topicId }) => [topic, topicId] as const)),
+  );
 }
 
 /** What a broker is to a partition; undefined: nothing. */

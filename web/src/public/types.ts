@@ -257,6 +257,8 @@ export interface QuorumStanding {
 /** One replica of a partition, on the broker that tells of it. */
 export interface Replica {
   topic: string;
+  /** As `Topic.id`. A broker that has missed a deletion tells of the earlier topic of the name. */
+  topicId: string;
   partition: number;
   leader: number;
   leaderEpoch: number;

@@ -11,7 +11,7 @@ interface Told {
 
 function standings({ leader = 1, inSync = [1, 2, 3], down = [], controller = 2 }: Told): BrokerStanding[] {
   const replica: Replica = {
-    ...{ topic: 't', partition: 0, leader, leaderEpoch: 0, replicas: [1, 2, 3], inSync },
+    ...{ topic: 't', topicId: 'T', partition: 0, leader, leaderEpoch: 0, replicas: [1, 2, 3], inSync },
     ...{ logStart: 0, highWatermark: 0, logEnd: 0, committedEnd: 0 },
   };
   return [1, 2, 3].map(id => ({

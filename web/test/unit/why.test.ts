@@ -12,6 +12,7 @@ import { FakeQuorum } from '../fake-quorum.js';
 
 const REPLICA: Replica = {
   topic: 'orders',
+  topicId: 'O',
   partition: 0,
   leader: 1,
   leaderEpoch: 3,
