@@ -145,6 +145,18 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
     await tab.until('the next control', `return root.activeElement.matches('.console button')`);
   });
 
+  test('a name with a blank is completed as one word', async () => {
+    await type('kafka-topics --create --topic blank --partitions 1');
+    await tab.has('.said li', 'Created topic blank.');
+    await type('kafka-consumer-groups --reset-offsets --group "my group" --topic blank --to-earliest --execute');
+    await tab.has('.said li', 'NEW-OFFSET');
+    await tab.driver.type('kafka-consumer-groups --delete --group my');
+    await tab.driver.press('Tab');
+    await tab.until('the group', `return root.querySelector('${LINE}').value.endsWith(of)`, 'my\\ group ');
+    await tab.driver.press('Enter');
+    await tab.has('.said li', "('my group') was successful");
+  });
+
   test('a command is pasted over several lines, and records a line each', async () => {
     async function paste(lines: string): Promise<void> {
       await copy(lines);

@@ -34,6 +34,21 @@ describe('says what the real tool says', () => {
   });
 });
 
+describe('kafka-metadata-quorum', () => {
+  const { line, exchanges } = answers.find(({ line }) => line.includes('--human-readable'))!;
+
+  test('takes an address behind an equals sign', async () => {
+    const given = line.replace('describe', '--bootstrap-server=localhost:9092 describe');
+    expect(await tell(given, replaying(exchanges))).toMatchObject({ code: 0, err: [] });
+  });
+
+  test('tells no age of what lies ahead of its clock', async () => {
+    const now = vi.spyOn(Date, 'now').mockReturnValue(1_000);
+    const { code, err } = await tell(line, replaying(exchanges)).finally(() => now.mockRestore());
+    expect([code, err.join()]).toEqual([1, expect.stringContaining('possible drift in system clock')]);
+  });
+});
+
 describe('a reset whose coordinator goes away before it has told where the group is', () => {
   const { line, tool, exchanges } = answers.find(({ line }) => line.includes('--to-current'))!;
   const isOf = (key: string) => (exchange: Exchange) => exchange.question.split(' ')[1]!.startsWith(key);

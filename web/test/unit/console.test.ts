@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
-import { common, complete, type Names } from '../../src/internal/console/complete.js';
+import { complete, type Names } from '../../src/internal/console/complete.js';
 import { wholly } from '../../src/internal/console/expression.js';
 import { formatOf } from '../../src/internal/console/commands/kcat/format.js';
 import { lettered } from '../../src/internal/console/commands/kcat/letters.js';
-import { wordsOf } from '../../src/internal/console/line.js';
+import { escaped, wordsOf } from '../../src/internal/console/line.js';
 import { lineReader } from '../../src/internal/console/lines.js';
 import { pipeOf } from '../../src/internal/console/pipe.js';
 import { COMMANDS } from '../../src/internal/console/run.js';
@@ -97,10 +97,27 @@ describe('completion', () => {
   });
 
   test('replaces the word before the cursor alone', async () => {
-    expect(await complete('kafka-to --list', 8, names)).toEqual({ start: 0, end: 8, options: ['kafka-topics'] });
-    expect(common(['orders', 'orders-late'])).toBe('orders');
-    expect(common([])).toBe('');
+    expect(await complete('kafka-to --list', 8, names)).toEqual({
+      start: 0,
+      end: 8,
+      options: ['kafka-topics'],
+      begun: 'kafka-topics',
+    });
   });
+
+  test('goes on as far as all that fits is the same, what is not shown too', async () => {
+    const group = () => Array.from({ length: 120 }, (_, at) => `g-${String(at).padStart(3, '0')}`);
+    const begun = async (line: string) => (await complete(line, line.length, { ...names, group })).begun;
+    const of = (typed: string) => begun(`kafka-consumer-groups --group ${typed}`);
+    expect(await Promise.all(['g', 'g-', 'x'].map(of))).toEqual(['g-', undefined, undefined]);
+  });
+
+  test.each(['my group', 'a|b', `"it's"`, 'a\\b', 'x --all-groups', '订单，\u3000甲', '—x'])(
+    'writes %s as one word',
+    name => {
+      expect(wordsOf(escaped(name)).map(({ text }) => text)).toEqual([name]);
+    },
+  );
 });
 
 test('every flag that is there has words, and there are no others', () => {

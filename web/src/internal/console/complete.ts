@@ -11,7 +11,10 @@ export interface Completion {
   /** What is replaced. */
   start: number;
   end: number;
+  /** The first of what it may become. */
   options: string[];
+  /** What all of that begins with, where that is more than was typed. */
+  begun?: string;
 }
 
 const OPTIONS_MAX = 50;
@@ -19,13 +22,15 @@ const OPTIONS_MAX = 50;
 export async function complete(line: string, cursor: number, names: Names): Promise<Completion> {
   const typed = line.slice(0, cursor);
   const words = wordsOf(typed);
-  const begun = words.at(-1)?.end === cursor && !words.at(-1)!.isPipe ? words.pop() : undefined;
+  const word = words.at(-1)?.end === cursor && !words.at(-1)!.isPipe ? words.pop() : undefined;
   const from = words.findLastIndex(({ isPipe }) => isPipe);
   const before = words.slice(from + 1).map(({ text }) => text);
-  const prefix = begun?.text ?? '';
+  const prefix = word?.text ?? '';
   const known = await proposals(before, prefix, names);
   const options = [...new Set(known)].filter(option => option.startsWith(prefix) && option !== prefix);
-  return { start: begun?.start ?? cursor, end: cursor, options: options.slice(0, OPTIONS_MAX) };
+  const found = { start: word?.start ?? cursor, end: cursor, options: options.slice(0, OPTIONS_MAX) };
+  const begun = common(options);
+  return begun.length > prefix.length ? { ...found, begun } : found;
 }
 
 async function proposals(before: string[], prefix: string, names: Names): Promise<readonly string[]> {
@@ -50,7 +55,7 @@ async function proposals(before: string[], prefix: string, names: Names): Promis
 }
 
 /** What all of them begin with. */
-export function common(options: readonly string[]): string {
+function common(options: readonly string[]): string {
   const [first = '', ...others] = options;
   let length = first.length;
   for (const other of others) while (!other.startsWith(first.slice(0, length))) length--;

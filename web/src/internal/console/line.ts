@@ -54,6 +54,15 @@ export function wordsOf(line: string): Word[] {
   return words;
 }
 
+/** What is to be typed for a word of that text. */
+export function escaped(text: string): string {
+  return text.replace(/[^]/g, (character, at: number) =>
+    /[\s|"'\\]/.test(character) || character in MEANT || (at === 0 && /[–—]/.test(character))
+      ? `\\${character}`
+      : character,
+  );
+}
+
 /** A quote that was opened by a key may be closed by the input method's, and the other way round. */
 function closing(character: string, quote: string): string {
   return MEANT[character] === quote ? quote : character;

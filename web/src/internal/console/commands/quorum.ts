@@ -5,7 +5,7 @@ import { Absent, parse, type Flags } from '../flags.js';
 import { Misused } from '../thrown.js';
 import { DescribeQuorum, Metadata } from '../../wire/apis.js';
 import { NO_ID, type Of } from '../../wire/types.js';
-import { check } from '../../wire/errors.js';
+import { check, Thrown } from '../../wire/errors.js';
 import { persistently } from '../persistently.js';
 
 const FLAGS = {
@@ -31,7 +31,7 @@ export const quorum: Command = {
   words: ['describe'],
   async run(words, { asking, out }) {
     const options = parse(FLAGS, words);
-    const asked = words.filter((word, at) => !word.startsWith('-') && !words[at - 1]?.startsWith('--bootstrap'));
+    const asked = words.filter((word, at) => !word.startsWith('-') && !/^--bootstrap[^=]*$/.test(words[at - 1] ?? ''));
     if (asked[0] === undefined) throw new Misused('kafka-metadata-quorum: error: too few arguments');
     if (!WORDS.includes(asked[0]))
       throw new Misused(
@@ -108,14 +108,22 @@ function replication(quorum: Quorum, isHuman: boolean): string[] {
   const log = quorum.topics[0]!.partitions[0]!;
   const leader = leaderOf(log);
   const now = Date.now();
-  const time = (at: bigint) => (isHuman && at >= 0n ? `${now - Number(at)} ms ago` : String(at));
+  const time = (at: bigint, of: string) => {
+    if (!isHuman || at < 0n) return String(at);
+    if (at <= now) return `${now - Number(at)} ms ago`;
+    const why = 'Error while computing relative time, possible drift in system clock.';
+    throw new Thrown(
+      'org.apache.kafka.common.KafkaException',
+      `${why}\nCurrent timestamp is ${now}, ${of} timestamp is ${at}`,
+    );
+  };
   const row = (replica: Replica, status: string) => [
     String(replica.id),
     replica.directoryId,
     String(replica.logEndOffset),
     String(leader.logEndOffset - replica.logEndOffset),
-    time(replica.lastFetchTimestamp),
-    time(replica.lastCaughtUpTimestamp),
+    time(replica.lastFetchTimestamp, 'last fetch'),
+    time(replica.lastCaughtUpTimestamp, 'last caught up'),
     status,
   ];
   const rows = [

@@ -2,7 +2,8 @@
 
 import { html, nothing } from 'lit';
 import type { Changing } from '../../changing.js';
-import { common, complete, type Completion } from '../../console/complete.js';
+import { complete, type Completion } from '../../console/complete.js';
+import { escaped } from '../../console/line.js';
 import type { Shell } from '../../console/shell.js';
 import { text, textIfKnown } from '../../locale.js';
 import { guardComposition, Part } from '../part.js';
@@ -216,10 +217,10 @@ export class ConsoleLine extends Part {
     // The line may be another by now.
     if (this.#input.value !== value) return;
     if (found.options.length === 1) return this.#replace(found, ended(found.options[0]!));
-    const begun = common(found.options);
-    const isLonger = begun.length > value.slice(found.start, found.end).length;
-    if (isLonger) this.#replace(found, begun);
-    this.#propose(isLonger ? { ...found, end: found.start + begun.length } : found);
+    if (found.begun === undefined) return this.#propose(found);
+    const begun = escaped(found.begun);
+    this.#replace(found, begun);
+    this.#propose({ ...found, end: found.start + begun.length });
   }
 
   #accept(option: string): void {
@@ -239,5 +240,5 @@ export class ConsoleLine extends Part {
 
 /** Behind a name goes a value; behind everything else the next word. */
 function ended(option: string): string {
-  return option.endsWith('=') ? option : `${option} `;
+  return escaped(option) + (option.endsWith('=') ? '' : ' ');
 }
