@@ -45,17 +45,18 @@ impl WebLock {
     /// This page has no Web Locks, or is refused them, as where site data is blocked.
     pub async fn take(name: &str, patience: Duration) -> Result<Option<Self>, JsValue> {
         // Only the browser can say that somebody has it, no clock can: a busy one takes seconds to grant a free lock.
-        if let Some(free) = Self::request(name, "ifAvailable", &JsValue::TRUE).await? {
+        let if_free = async || Self::request(name, "ifAvailable", &JsValue::TRUE).await;
+        if let Some(free) = if_free().await? {
             return Ok(Some(free));
         }
         let controller = AbortController::new()?;
-        match select(pin!(Self::request(name, "signal", &controller.signal())), pin!(clock::patience(patience))).await {
-            Either::Left((granted, _)) => granted,
-            Either::Right(_) => {
-                controller.abort();
-                Ok(None)
-            }
+        let signal = controller.signal();
+        let (in_turn, over) = (Self::request(name, "signal", &signal), clock::patience(patience));
+        if let Either::Left((granted, _)) = select(pin!(in_turn), pin!(over)).await {
+            return granted;
         }
+        controller.abort();
+        if_free().await
     }
 
     /// With one option of the platform's. `None`: it was asked for `ifAvailable`, and is not.

@@ -43,17 +43,17 @@ export async function removeCluster(name: string): Promise<void> {
     await removeDatabase(`ottla-${name}.shelf`);
     return true;
   };
-  let signal: AbortSignal | undefined;
-  try {
-    // Only the browser can say that somebody has it, no clock can: a busy one takes seconds to grant a free lock.
-    if (await locks.request(lockOf(name), { ifAvailable: true }, remove)) return;
-    signal = AbortSignal.timeout(PATIENCE_MS);
-    await locks.request(lockOf(name), { signal }, remove);
-  } catch (error) {
-    if (error instanceof OttlaError) throw error;
-    if (!signal?.aborted) throw new OttlaError('no-storage', String(error));
-    throw new OttlaError('in-use', `'${name}' is open in another tab`);
-  }
+  const removeIf = (options: LockOptions) =>
+    locks.request(lockOf(name), options, remove).catch((error: unknown) => {
+      if (error instanceof OttlaError) throw error;
+      if (!options.signal?.aborted) throw new OttlaError('no-storage', String(error));
+      return false;
+    });
+  // Only the browser can say that somebody has it, no clock can: a busy one takes seconds to grant a free lock.
+  const ifFree = () => removeIf({ ifAvailable: true });
+  const isRemoved =
+    (await ifFree()) || (await removeIf({ signal: AbortSignal.timeout(PATIENCE_MS) })) || (await ifFree());
+  if (!isRemoved) throw new OttlaError('in-use', `'${name}' is open in another tab`);
 }
 
 export async function listClusters(): Promise<string[]> {

@@ -125,7 +125,10 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
     expect(found).toEqual({ deleted: 'nothing', inUse: 'in-use', isSoon: true });
   });
 
-  test('a browser that is slow to grant a free lock is not taken for another tab', async () => {
+  test.each([
+    ['free', 0],
+    ['let go of meanwhile', 2_500],
+  ])('a browser that is slow to grant a lock that is %s is not taken for another tab', async (_, heldMs) => {
     const found = await inPage(`
       // As on a busy machine, and for longer than another tab is waited for.
       const { request } = LockManager.prototype;
@@ -133,7 +136,10 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
         await rest(2_000);
         return request.apply(this, given);
       };
+      const hold = () => void request.call(navigator.locks, 'ottla-cluster-slow-lock', () => rest(${heldMs}));
+      hold();
       const deleted = await refusal(Cluster.delete('slow-lock'));
+      hold();
       const start = withoutWorker(() => Cluster.start({ name: 'slow-lock', brokers: 1 }));
       const started = await refusal(start.then(cluster => cluster.stop()));
       LockManager.prototype.request = request;
