@@ -334,9 +334,7 @@ impl World {
             {
                 self.phase = Phase::Over;
                 self.invariants.at_the_end(self.now, &self.scenario.swarm, &self.servers, &self.history);
-                if self.violation().is_none() {
-                    self.note_phase();
-                }
+                self.note_phase();
             }
             _ => {}
         }

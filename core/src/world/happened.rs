@@ -199,8 +199,11 @@ impl World {
         }
     }
 
+    /// After its checks: a world that has failed one begins no phase, and `over` says that all have passed.
     pub(super) fn note_phase(&mut self) {
-        self.happenings.note(self.now, 0, What::Phase(self.phase.name()));
+        if self.violation().is_none() {
+            self.happenings.note(self.now, 0, What::Phase(self.phase.name()));
+        }
     }
 
     pub(super) fn note_asked(&mut self, visitor: u32, input: &Input<ClientCall>) {
