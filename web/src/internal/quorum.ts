@@ -7,20 +7,17 @@ export type Member = Pick<BrokerStanding, 'id' | 'state' | 'quorum' | 'trouble'>
 
 /** Who knows best: the leader of the latest epoch, else who is furthest in it. Undefined: nobody has a quorum. */
 export function spokesman<M extends Member>(members: readonly M[]): M | undefined {
-  return byKnowledge(members).find(({ quorum }) => quorum !== undefined);
-}
-
-/** Who knows best comes first. */
-function byKnowledge<M extends Member>(members: readonly M[]): M[] {
   const rank = ({ quorum, state }: Member): [number, number, number, number] =>
     quorum === undefined
       ? [-1, 0, 0, 0]
       : [state === 'down' ? 0 : 1, quorum.epoch, quorum.role === 'leader' ? 1 : 0, quorum.logEnd];
-  return members.toSorted((a, b) => {
-    const [ofA, ofB] = [rank(a), rank(b)];
-    const at = ofA.findIndex((value, index) => value !== ofB[index]);
-    return at < 0 ? a.id - b.id : ofB[at]! - ofA[at]!;
-  });
+  return members
+    .filter(({ quorum }) => quorum !== undefined)
+    .sort((a, b) => {
+      const [ofA, ofB] = [rank(a), rank(b)];
+      const at = ofA.findIndex((value, index) => value !== ofB[index]);
+      return at < 0 ? a.id - b.id : ofB[at]! - ofA[at]!;
+    })[0];
 }
 
 /** Who is active controller, as far as anybody who runs says so of itself. One that is paused or cut off may not know of a later one. */
@@ -115,11 +112,14 @@ export function partitionsOf(hosts: readonly Host[]): PartitionView[] {
   return views.sort((a, b) => (a.topic < b.topic ? -1 : a.topic > b.topic ? 1 : a.index - b.index));
 }
 
-/** Which topic a name means. A broker that is paused, cut off or down may tell of one that was deleted and made anew since. */
+/**
+ * Which topic a name means: that of whoever has followed the metadata log furthest. A broker that is paused, cut off or down
+ * may tell of one that was deleted and made anew since.
+ */
 function topicIdsOf(hosts: readonly Host[]): Map<string, string> {
-  const bestLast = byKnowledge(hosts).reverse();
+  const furthestLast = hosts.toSorted((a, b) => (a.quorum?.followed ?? -1) - (b.quorum?.followed ?? -1));
   return new Map(
-    bestLast.flatMap(({ partitions }) => partitions.map(({ topic, topicId }) => [topic, topicId] as const)),
+    furthestLast.flatMap(({ partitions }) => partitions.map(({ topic, topicId }) => [topic, topicId] as const)),
   );
 }
 

@@ -1,5 +1,13 @@
 import { expect, test } from 'vitest';
-import { controllerOf, registrationOf, spokesman, standstillOf, windowOf } from '../../src/internal/quorum.js';
+import {
+  controllerOf,
+  partitionsOf,
+  registrationOf,
+  spokesman,
+  standstillOf,
+  windowOf,
+} from '../../src/internal/quorum.js';
+import type { Replica } from '../../src/public/types.js';
 import { metadataWords } from '../../src/internal/metadata-words.js';
 import { FakeQuorum } from '../fake-quorum.js';
 
@@ -11,6 +19,16 @@ test('the leader of the latest epoch speaks for all, and whoever is down for nob
   expect([spokesman(members)?.id, controllerOf(members)]).toEqual([2, 2]);
   expect([1, 2, 3].map(id => registrationOf(members, id))).toEqual(['fenced', 'active', 'active']);
   expect(spokesman([{ id: 1, state: 'serving' }])).toBeUndefined();
+});
+
+test('a name means the topic of whoever has followed furthest, though that one is down', () => {
+  const [told] = new FakeQuorum().standings([]);
+  const host = (id: number, state: 'down' | 'paused', followed: number, topicId: string) => ({
+    ...{ id, state, quorum: { ...told!.quorum!, followed } },
+    partitions: [{ topic: 't', topicId, partition: 0, leader: id } as Replica],
+  });
+  const views = partitionsOf([host(1, 'paused', 10, 'old'), host(2, 'down', 20, 'new')]);
+  expect(views.map(({ leader, on }) => [leader, [...on.keys()]])).toEqual([[2, [2]]]);
 });
 
 test.each([

@@ -153,7 +153,7 @@ export class ClusterMap extends Screen {
 
   readonly #known: Known = {
     records: {
-      values: (broker, topic, partition) => this.#records.of(broker, { topic, partition }) ?? NONE,
+      values: (broker, replica) => this.#records.of(broker, replica) ?? NONE,
       addressOf: (topic, partition, offset) => addressOf('messages', topic, { partition, offset: BigInt(offset) }),
     },
     fetched: (broker, topic, partition) => {

@@ -42,7 +42,7 @@ export class ReplicaRecords {
   constructor(private readonly onRead: () => void) {}
 
   /** By offset; undefined: nothing was read of it. What a broker that is down has told before still lies on its disk. */
-  of(broker: number, replica: Pick<Replica, 'topic' | 'partition'>): Values | undefined {
+  of(broker: number, replica: Replica): Values | undefined {
     return this.#known.get(keyOf(broker, replica))?.values;
   }
 
@@ -140,21 +140,19 @@ export class ReplicaRecords {
   }
 }
 
-function keyOf(broker: number, { topic, partition }: Pick<Replica, 'topic' | 'partition'>): string {
-  return `${broker} ${topic}-${partition}`;
+function keyOf(broker: number, { topicId, partition }: Replica): string {
+  return `${broker} ${topicId}-${partition}`;
 }
 
-/** Compaction, a truncation and another topic of the same name change records and may leave the ends where they were. */
+/** Compaction and a truncation change records and may leave the ends where they were. */
 function stamped(live: Live): Stamped[] {
-  const ids = new Map(live.topics.map(({ name, id }) => [name, id]));
   return live.standings.flatMap(({ id: broker, state, epoch, partitions }) => {
     const model = live.modelOf(broker);
     return (state === 'serving' ? partitions : []).map(replica => {
-      const id = ids.get(replica.topic);
       const rewritten = (['SegmentsCompacted', 'LogTruncated'] as const).map(
-        name => model && newest(model.landmarks, name, `${id}-${replica.partition}`)?.time,
+        name => model && newest(model.landmarks, name, `${replica.topicId}-${replica.partition}`)?.time,
       );
-      return { ...replica, broker, stamp: [id, epoch, model?.missed, ...rewritten, replica.highWatermark].join() };
+      return { ...replica, broker, stamp: [epoch, model?.missed, ...rewritten, replica.highWatermark].join() };
     });
   });
 }

@@ -5,6 +5,7 @@ import { number } from '../../format.js';
 import { text } from '../../locale.js';
 import { partitionsOf, standingOf, windowOf, type Host, type PartitionView } from '../../quorum.js';
 import { shownText } from '../fragments.js';
+import type { Replica } from '../../../public/types.js';
 import { rolling } from '../rolling.js';
 import type { Values } from './replica-records.js';
 import { CELLS, LAST, lastOffsets, lastRecords, strip } from './strip.js';
@@ -17,7 +18,7 @@ export interface Known {
   fetched?(broker: number, topic: string, partition: number): { from: number; to: number } | undefined;
   /** What the last records of a replica hold, and where each record is found. */
   records?: {
-    values(broker: number, topic: string, partition: number): Values;
+    values(broker: number, replica: Replica): Values;
     addressOf(topic: string, partition: number, offset: number): string;
   };
   beside?(partition: PartitionView): unknown;
@@ -75,8 +76,8 @@ function rows(hosts: readonly Host[], partition: PartitionView, known: Known): T
   const last = lastOffsets(range);
   const isShown =
     range.to - range.from <= LAST ||
-    hosts.some(({ id }) => {
-      const values = known.records?.values(id, partition.topic, index);
+    [...partition.on].some(([id, replica]) => {
+      const values = known.records?.values(id, replica);
       return last.some(offset => values?.has(offset));
     });
   return html`<tbody role="rowgroup" data-partition=${index}>
@@ -133,10 +134,10 @@ function cell(
 ): TemplateResult {
   const { topic, index } = partition;
   const fetch = known.fetched?.(host.id, topic, index);
-  const values = known.records?.values(host.id, topic, index);
   const addressOf = known.records && ((offset: number) => known.records!.addressOf(topic, index, offset));
   const standing = standingOf(host, partition);
   const replica = partition.on.get(host.id);
+  const values = replica && known.records?.values(host.id, replica);
   if (standing === undefined) return html`<td role="cell" class="lane quiet-words">–</td>`;
   return html`<td role="cell" class="lane" data-replica=${standing} data-broker=${host.id}>
     <p class="replica-words">
