@@ -5,6 +5,7 @@ import { violations } from './drive/axe.js';
 import { PAGE } from './drive/built.js';
 import { startChromium } from './drive/chromium.js';
 import { oneTab } from './drive/site.js';
+import { spreadTopic } from './drive/spread.js';
 import type { Tab } from './drive/tab.js';
 
 let tab: Tab;
@@ -13,8 +14,8 @@ oneTab(PAGE, startChromium, async (opened, { origin }) => {
   tab = opened;
   await tab.driver.resize(390, 800);
   await tab.open(`${origin}/#live/console`);
+  await spreadTopic(tab, 'lone', 1);
   await tab.look(`
-    await (await ottla.ready).createTopic({ name: 'lone', partitions: 3, replicationFactor: 1 });
     const offsets = [0, 1, 2].map(partition => ({ topic: 'lone', partition, offset: 0n }));
     for (const groupId of ['g', 'h']) await new ottla.cluster.client.Kafka().admin().setOffsets({ groupId, offsets });`);
   await tab.click('.console input');

@@ -5,6 +5,7 @@ import { violations } from './drive/axe.js';
 import { PAGE } from './drive/built.js';
 import { startChromium } from './drive/chromium.js';
 import { oneTab } from './drive/site.js';
+import { spreadTopic } from './drive/spread.js';
 import type { Tab } from './drive/tab.js';
 
 let tab: Tab;
@@ -12,8 +13,8 @@ let tab: Tab;
 oneTab(PAGE, startChromium, async (opened, site) => {
   tab = opened;
   await tab.open(`${site.origin}/#live/topics`);
+  await spreadTopic(tab, 'lone', 1);
   await tab.look(`
-    await (await ottla.ready).createTopic({ name: 'lone', partitions: 3, replicationFactor: 1 });
     for (const partition of [0, 1, 2]) await ottla.cluster.produce({ topic: 'lone', partition, records: [{ value: 'tea' }] });`);
   await offsets('3');
 });
@@ -22,7 +23,7 @@ const offsets = (figure: string) =>
   tab.until(`${figure} offsets`, `return root.querySelector('.topics td')?.textContent === of`, figure, 20_000);
 
 test('without a controller the list follows the brokers that go, and says what does not', async () => {
-  expect(await tab.text('.topics [role=status]')).toBe('');
+  await expect.poll(() => tab.text('.topics [role=status]'), { timeout: 20_000 }).toBe('');
   await tab.look(`await ottla.cluster.killBroker(1)`);
   // The controller has had its last word.
   await tab.has('.topic-head', 'none for now');

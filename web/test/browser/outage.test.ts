@@ -5,6 +5,7 @@ import { violations } from './drive/axe.js';
 import { BROWSERS } from './drive/browsers.js';
 import { PAGE } from './drive/built.js';
 import { oneTab } from './drive/site.js';
+import { spreadTopic } from './drive/spread.js';
 import type { Tab } from './drive/tab.js';
 
 describe.each(BROWSERS)('in %s', (_, startBrowser) => {
@@ -20,7 +21,7 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
   oneTab(PAGE, startBrowser, async (opened, { origin }) => {
     tab = opened;
     await tab.open(`${origin}/`);
-    await tab.look(`await (await ottla.ready).createTopic({ name: 'lone', partitions: 3, replicationFactor: 1 })`);
+    await spreadTopic(tab, 'lone', 1);
     for (const partition of [0, 1, 2]) await write(partition, `in ${partition}`);
     await tab.look(
       `await new ottla.cluster.client.Kafka().admin().setOffsets({ groupId: 'g', offsets: [{ topic: 'lone', partition: 1, offset: 1n }] })`,

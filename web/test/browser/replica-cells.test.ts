@@ -6,6 +6,7 @@ import { PAGE } from './drive/built.js';
 import { startChromium } from './drive/chromium.js';
 import { hurryCleaner } from './drive/cleaner.js';
 import { oneTab } from './drive/site.js';
+import { spreadTopic } from './drive/spread.js';
 import type { Tab } from './drive/tab.js';
 
 let tab: Tab;
@@ -78,7 +79,7 @@ test('what compaction removes while it is shown', async () => {
 test('a broker that is down takes no partition out of the drawing, and brings in none of a deleted topic', async () => {
   const rows = (count: number) =>
     tab.until(`${count} rows`, `return root.querySelectorAll('.replicas tbody').length === of`, count, 20_000);
-  await tab.look(`await ottla.cluster.createTopic({ name: 'single', partitions: 3, replicationFactor: 1 })`);
+  await spreadTopic(tab, 'single', 1);
   await show('twice', 2);
   const write = (values: string[]) =>
     tab.look(

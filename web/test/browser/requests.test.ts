@@ -4,6 +4,7 @@ import { afterEach, describe, expect, test } from 'vitest';
 import { BROWSERS } from './drive/browsers.js';
 import { PAGE } from './drive/built.js';
 import { oneTab } from './drive/site.js';
+import { spreadTopic } from './drive/spread.js';
 import type { Tab } from './drive/tab.js';
 
 describe.each(BROWSERS)('in %s', (_, startBrowser) => {
@@ -13,7 +14,7 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
     tab = opened;
     await tab.driver.resize(1280, 900);
     await tab.open(`${origin}/#live/request-path`);
-    await tab.look(`await (await ottla.ready).createTopic({ name: 't', partitions: 3 })`);
+    await spreadTopic(tab, 't', 3);
   });
   afterEach(() => expect(tab.errors).toEqual([]));
 

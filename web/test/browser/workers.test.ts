@@ -139,7 +139,8 @@ describe.each(BROWSERS)('in %s', (browserName, startBrowser) => {
         (await first.standings()).find(({ state, quorum }) => state === 'serving' && quorum.isController)?.id;
       while (!(await controller())) await rest(20);
       for (const broker of [1, 2, 3]) await first.trouble(broker, { diskDelayMs: 120 });
-      const before = await controller();
+      let before;
+      while (!(before = await controller())) await rest(20);
       await first.killBroker(before);
       for (let looks = 0; looks < 600 && !(await controller()); looks++) await rest(100);
       return ![undefined, before].includes(await controller());`);
