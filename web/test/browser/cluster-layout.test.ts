@@ -14,8 +14,8 @@ oneTab(PAGE, startChromium, async (opened, site) => {
   await tab.look('await ottla.ready');
 });
 
-async function show(name: string): Promise<void> {
-  await tab.look('await ottla.cluster.createTopic(of)', { name, partitions: 1 });
+async function show(name: string, configs: Record<string, string> = {}): Promise<void> {
+  await tab.look('await ottla.cluster.createTopic(of)', { name, partitions: 1, configs });
   await tab.choose('#topic', name);
 }
 
@@ -62,10 +62,11 @@ test('on a phone, the hint below the button that writes begins at the left, thou
 
 test('on a phone, that a record is not committed fits its cell', async () => {
   await tab.driver.resize(360, 780);
-  await show('narrow');
+  // Two brokers never commit it, whoever of them leads and however long the test takes.
+  await show('narrow', { 'min.insync.replicas': '3' });
   await tab.look(`
     const { leader } = (await ottla.cluster.topics()).find(({ name }) => name === 'narrow').partitions[0];
-    for (const id of [1, 2, 3]) if (id !== leader) await ottla.cluster.cutLink(id, leader);
+    await ottla.cluster.killBroker((leader % 3) + 1);
     await ottla.cluster.produce({ topic: 'narrow', partition: 0, acks: 1, records: [{ value: 'tea' }] });`);
   await tab.has('.last [data-cell=open]', 'not committed yet');
   const beyond = `const cell = root.querySelector('.last [data-cell=open] a'); return cell.scrollWidth - cell.clientWidth;`;
