@@ -16,7 +16,7 @@ const SEEK_MS_MAX = 2_000;
 interface Moments {
   straight: string[];
   again: string[];
-  millis: number[];
+  worst: number;
   heard: number;
 }
 
@@ -31,7 +31,7 @@ describe.each(BROWSERS)('in %s', (_, start) => {
   afterEach(() => expect(tab.errors).toEqual([]));
 
   test('whichever way a moment is reached it is the same, and soon', async () => {
-    const { straight, again, millis, heard } = await tab.look<Moments>(
+    const { straight, again, worst, heard } = await tab.look<Moments>(
       `const lab = await ottla.Lab.open(of);
        const moments = Array.from({ length: 20 }, (_, at) => at * 3e6);
        const straight = [];
@@ -39,20 +39,19 @@ describe.each(BROWSERS)('in %s', (_, start) => {
        for (const at of moments) straight.push((await lab.seek(at, () => heard++)).digest);
        await lab.seek(59e6, () => heard++);
        const again = [];
-       const millis = [];
+       let worst = 0;
        for (let at = 0; at < moments.length; at++) {
          const begun = performance.now();
          again[(at * 7) % 20] = (await lab.seek(moments[(at * 7) % 20])).digest;
-         millis.push(performance.now() - begun);
+         worst = Math.max(worst, performance.now() - begun);
        }
        await lab.close();
-       return { straight, again, millis, heard };`,
+       return { straight, again, worst, heard };`,
       MINUTE,
     );
     expect(new Set(straight).size).toBe(20);
     expect(again).toEqual(straight);
-    // One may meet a machine that stalls.
-    expect(millis.filter(each => each >= SEEK_MS_MAX).length, millis.join()).toBeLessThanOrEqual(1);
+    expect(worst).toBeLessThan(SEEK_MS_MAX);
     expect(heard).toBeGreaterThan(0);
   });
 
