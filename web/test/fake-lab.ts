@@ -4,16 +4,8 @@
  */
 
 import type { LabDoor, RunningLab } from '../src/internal/lab.js';
-import type {
-  LabBroker,
-  LabEvent,
-  LabLog,
-  LabOptions,
-  LabState,
-  LabUntil,
-  MetadataRecord,
-  Replica,
-} from '../src/public/types.js';
+import type { LabBroker, LabEvent, LabLog, LabOptions, LabState, LabUntil } from '../src/public/lab-types.js';
+import type { MetadataRecord, Replica } from '../src/public/types.js';
 import { FakeError } from './fake.js';
 import { FakeQuorum } from './fake-quorum.js';
 

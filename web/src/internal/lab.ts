@@ -1,6 +1,7 @@
 /** The part of the public API that the Lab's screens stand on, so that a test can hand them a world of its own making. */
 
-import type { LabEvent, LabLog, LabOptions, LabState, LabUntil, MetadataRecord } from '../public/types.js';
+import type { LabEvent, LabLog, LabOptions, LabState, LabUntil } from '../public/lab-types.js';
+import type { MetadataRecord } from '../public/types.js';
 
 export interface RunningLab {
   state(): Promise<LabState>;

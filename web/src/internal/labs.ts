@@ -2,7 +2,7 @@
 
 import type { NativeLab, NativeLabs } from './native.js';
 import type { LabCallName } from './protocol.js';
-import type { LabUntil } from '../public/types.js';
+import type { LabUntil } from '../public/lab-types.js';
 
 const SLICE_MS = 12;
 /** Steps of one call, so that a slice is not much longer than it should be. */

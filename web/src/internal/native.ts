@@ -1,6 +1,6 @@
 /** What the wasm modules export, as `wasm/src/lib.rs` and `wasm/lab/src/lib.rs` declare it, and how they are loaded. */
 
-import type { LabUntil } from '../public/types.js';
+import type { LabUntil } from '../public/lab-types.js';
 import type { About } from './protocol.js';
 
 export interface Native {

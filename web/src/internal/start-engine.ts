@@ -1,7 +1,8 @@
 /** An engine for a page, which knows where the Worker's script is. */
 
 import { OttlaError } from '../public/error.js';
-import type { ClusterOptions, LabOptions } from '../public/types.js';
+import type { LabOptions } from '../public/lab-types.js';
+import type { ClusterOptions } from '../public/types.js';
 import { Engine } from './engine.js';
 import type { ToEngine } from './protocol.js';
 import workerUrl from './worker.ts?worker&url';

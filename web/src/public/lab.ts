@@ -4,7 +4,8 @@ import type { Engine } from '../internal/engine.js';
 import type { LabCallName } from '../internal/protocol.js';
 import { inNewEngine } from '../internal/start-engine.js';
 import { OttlaError } from './error.js';
-import type { LabEvent, LabLog, LabOptions, LabState, LabUntil, MetadataRecord } from './types.js';
+import type { LabEvent, LabLog, LabOptions, LabState, LabUntil } from './lab-types.js';
+import type { MetadataRecord } from './types.js';
 
 /** One engine and the labs that live in it: forks share what they have in common. */
 interface Home {

@@ -11,7 +11,8 @@ import { Changing } from '../changing.js';
 import { failureOf, type Failure } from '../failure.js';
 import type { RunningLab } from '../lab.js';
 import { spokesman } from '../quorum.js';
-import type { LabEvent, LabState, LabUntil, MetadataRecord } from '../../public/types.js';
+import type { LabEvent, LabState, LabUntil } from '../../public/lab-types.js';
+import type { MetadataRecord } from '../../public/types.js';
 
 export const EVENTS_SHOWN = 300;
 const FAULTS_MARKED = 200;

@@ -2,7 +2,7 @@
 
 import { eventWords } from '../event-words.js';
 import { text, textIfKnown, type Value } from '../locale.js';
-import type { LabEvent } from '../../public/types.js';
+import type { LabEvent } from '../../public/lab-types.js';
 import type { Branch } from './branch.js';
 
 export function topicNames(branch: Branch): ReadonlyMap<string, string> {

@@ -9,7 +9,7 @@
 import { Changing } from '../changing.js';
 import { failureOf } from '../failure.js';
 import type { Branch } from '../lab/branch.js';
-import type { LabEvent, LabLog } from '../../public/types.js';
+import type { LabEvent, LabLog } from '../../public/lab-types.js';
 import type { Lesson, Step } from './lesson.js';
 import { Seen } from './seen.js';
 

@@ -5,7 +5,7 @@
  * to do and `1.seen`, … what came of it, `question`, `answer.<answer>`, `why`, `belief` and `real`.
  */
 
-import type { LabEvent } from '../../public/types.js';
+import type { LabEvent } from '../../public/lab-types.js';
 import type { Seen } from './seen.js';
 
 export interface Lesson {

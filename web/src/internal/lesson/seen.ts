@@ -1,7 +1,8 @@
 /** What can be seen of a world at a moment, with what happened since a step began: what lessons judge by. */
 
 import { partitionsOf, type PartitionView } from '../quorum.js';
-import type { LabBroker, LabConsumer, LabEvent, LabLog, LabRecord, LabState, Replica } from '../../public/types.js';
+import type { LabBroker, LabConsumer, LabEvent, LabLog, LabRecord, LabState } from '../../public/lab-types.js';
+import type { Replica } from '../../public/types.js';
 
 type Fields = Record<string, string | number | boolean>;
 type Decided = PartitionView & { eligible: readonly number[] };

@@ -3,7 +3,8 @@
 import { html, nothing } from 'lit';
 import { number } from '../../format.js';
 import { text } from '../../locale.js';
-import type { LabBroker, Replica } from '../../../public/types.js';
+import type { LabBroker } from '../../../public/lab-types.js';
+import type { Replica } from '../../../public/types.js';
 import { shownText } from '../fragments.js';
 import { LabScreen } from './lab-screen.js';
 

@@ -8,7 +8,7 @@ import { happened, topicNames, whoWords } from '../../lab/happened.js';
 import { moment } from '../../lab/moment.js';
 import { tell } from '../../lab/speech.js';
 import { text, textIfKnown } from '../../locale.js';
-import type { LabEvent } from '../../../public/types.js';
+import type { LabEvent } from '../../../public/lab-types.js';
 import { shownText } from '../fragments.js';
 import { LabScreen } from './lab-screen.js';
 

@@ -7,7 +7,7 @@ import { happened, topicNames, whoWords } from '../../lab/happened.js';
 import { KINDS, KIND_NAMES, type Kind } from '../../lab/kinds.js';
 import { moment } from '../../lab/moment.js';
 import { language, text } from '../../locale.js';
-import type { LabEvent } from '../../../public/types.js';
+import type { LabEvent } from '../../../public/lab-types.js';
 import { LabScreen } from './lab-screen.js';
 import { segments } from '../radios.js';
 

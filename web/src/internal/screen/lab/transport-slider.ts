@@ -4,7 +4,7 @@ import { html, nothing, svg } from 'lit';
 import { moment } from '../../lab/moment.js';
 import { tell } from '../../lab/speech.js';
 import { text } from '../../locale.js';
-import type { LabEvent } from '../../../public/types.js';
+import type { LabEvent } from '../../../public/lab-types.js';
 import { plainText } from '../../visible.js';
 import { LabScreen } from './lab-screen.js';
 

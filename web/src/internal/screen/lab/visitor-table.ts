@@ -3,7 +3,7 @@
 import { html, nothing } from 'lit';
 import { moment } from '../../lab/moment.js';
 import { text } from '../../locale.js';
-import type { LabVisitor } from '../../../public/types.js';
+import type { LabVisitor } from '../../../public/lab-types.js';
 import { shownText } from '../fragments.js';
 import { LabScreen } from './lab-screen.js';
 

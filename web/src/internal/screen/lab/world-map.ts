@@ -4,7 +4,7 @@ import { html, nothing } from 'lit';
 import { failureOf } from '../../failure.js';
 import { topicNames } from '../../lab/happened.js';
 import { text } from '../../locale.js';
-import type { LabBroker } from '../../../public/types.js';
+import type { LabBroker } from '../../../public/lab-types.js';
 import { brokerBoxes } from '../cluster/brokers.js';
 import { LinkDrag } from '../cluster/link-drag.js';
 import { metadataLog } from '../cluster/metadata-log.js';

@@ -4,7 +4,7 @@ import { html, nothing, type TemplateResult } from 'lit';
 import { happened, topicNames } from '../../lab/happened.js';
 import { moment } from '../../lab/moment.js';
 import { text } from '../../locale.js';
-import type { LabConsumer, LabEvent, LabVisitor } from '../../../public/types.js';
+import type { LabConsumer, LabEvent, LabVisitor } from '../../../public/lab-types.js';
 import { CoursePart } from './course-part.js';
 import { readBy } from './readings.js';
 

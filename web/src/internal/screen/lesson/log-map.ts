@@ -5,7 +5,7 @@ import { number } from '../../format.js';
 import { text } from '../../locale.js';
 import { partitionsIn } from '../../lesson/seen.js';
 import { controllerOf, registrationOf, standingOf, windowOf, type PartitionView } from '../../quorum.js';
-import type { LabBroker, LabRecord, LabVisitor } from '../../../public/types.js';
+import type { LabBroker, LabRecord, LabVisitor } from '../../../public/lab-types.js';
 import { shownText } from '../fragments.js';
 import { CoursePart } from './course-part.js';
 import { readings } from './readings.js';

@@ -4,7 +4,7 @@ import { html, nothing, type TemplateResult } from 'lit';
 import { number } from '../../format.js';
 import type { Course } from '../../lesson/course.js';
 import { text } from '../../locale.js';
-import type { LabConsumer } from '../../../public/types.js';
+import type { LabConsumer } from '../../../public/lab-types.js';
 import { shownText } from '../fragments.js';
 
 const SHOWN = 12;

@@ -4,7 +4,8 @@ import { html } from 'lit';
 import { apiName } from '../../apis.js';
 import { numberFormat, text } from '../../locale.js';
 import { emptyModel, fold, stageTimes, type Request, type Stage } from '../../model.js';
-import type { LabEvent, TraceEvent } from '../../../public/types.js';
+import type { LabEvent } from '../../../public/lab-types.js';
+import type { TraceEvent } from '../../../public/types.js';
 import { CoursePart } from './course-part.js';
 
 const SHOWN = 8;
