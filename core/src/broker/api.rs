@@ -165,7 +165,7 @@ impl Ask {
     }
 
     /// A whole frame: length, header, `response` as of `version`. `None` if the version cannot say it.
-    fn frame(self, version: i16, response: &impl KafkaEncode) -> Option<Frame> {
+    pub fn frame(self, version: i16, response: &impl KafkaEncode) -> Option<Frame> {
         message::response_frame(self.api, version, self.correlation, response).ok()
     }
 }

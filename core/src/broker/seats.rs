@@ -16,7 +16,7 @@ use super::{
     api::{Ask, Handled},
     wait::{
         Released,
-        coordinator::{CoordinatorWaits, answer},
+        coordinator::{CoordinatorWaits, DecisionAnswers, answer},
     },
 };
 use crate::{
@@ -129,8 +129,11 @@ impl<S: Shard> Seats<S> {
             return ask.reply(&response(None));
         }
         let errors = (ErrorCode::NotCoordinator, ErrorCode::CoordinatorNotAvailable);
-        match ask.commit_answers(errors, response) {
-            Some(answers) => self.waits.park_commits(turn, ask, left, answers),
+        let too_large = ask.frame(ask.version, &response(Some(ErrorCode::UnknownServerError)));
+        match ask.commit_answers(errors, response).zip(too_large) {
+            Some((of_commit, too_large)) => {
+                self.waits.park_commits(turn, ask, left, DecisionAnswers { of_commit, too_large })
+            }
             None => Handled::Close(CloseReason::Unencodable),
         }
     }
@@ -341,7 +344,7 @@ fn batches<R: LogRecord>(
     let mut builder = BatchBuilder::new(Compression::None);
     for record in records {
         let (key, value) = record.encode();
-        let size = key.len() + value.as_ref().map_or(0, Bytes::len) + RECORD_OVERHEAD;
+        let size = key.len() + value.as_ref().map_or(0, Bytes::len) + RECORD_OVERHEAD + record.growth();
         if builder.record_count() > 0 && builder.size() + size > bytes_max {
             batches.push(std::mem::replace(&mut builder, BatchBuilder::new(Compression::None)).finish(producer));
         }

@@ -22,6 +22,11 @@ pub trait LogRecord: Clone + Debug {
     /// `producer`: in whose transaction it stands. `None`: it is of a Kafka to come.
     fn read(key: &[u8], value: Option<&[u8]>, producer: Option<(ProducerId, ProducerEpoch)>) -> Option<Self>;
 
+    /// By how many bytes a record that must follow this one can be longer. Without room for those, this one is not appended.
+    fn growth(&self) -> usize {
+        0
+    }
+
     /// How a transaction ended in this partition, if that says something here.
     fn of_marker(_: &TransactionMarker) -> Option<Self> {
         None

@@ -2,6 +2,7 @@
 
 mod compaction;
 mod connections;
+mod coordinators;
 mod fetches;
 mod produces;
 mod storage;

@@ -12,6 +12,8 @@
 //! Differs from Kafka
 //! - From version 4 on it is served to clients too, as by a Kafka without an authorizer.
 //! - Of what a request names again, eight repeats are answered and the others left out; Kafka answers all.
+//! - A transaction takes no partition that would leave no room for its end in a batch of the coordinator's log. Kafka's takes a
+//!   few more, and may then never end.
 
 use std::sync::Arc;
 

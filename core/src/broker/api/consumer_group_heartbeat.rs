@@ -98,7 +98,7 @@ impl Groups {
     }
 }
 
-pub(in crate::broker) fn refused(code: i16) -> ConsumerGroupHeartbeatResponse {
+fn refused(code: i16) -> ConsumerGroupHeartbeatResponse {
     let mut response = ConsumerGroupHeartbeatResponse::default();
     response.error_code = code;
     response

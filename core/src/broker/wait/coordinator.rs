@@ -3,15 +3,15 @@
 
 use super::Released;
 use crate::{
-    broker::api::{Ask, CommitAnswers, Handled, consumer_group_heartbeat, join_group, sync_group},
+    broker::api::{Ask, CommitAnswers, Handled, join_group, sync_group},
     coordinator::{COMMIT_PATIENCE, Told},
+    effect::Frame,
     error::ErrorCode,
     ids::{ConnectionId, RequestId},
     sorted::SortedMap,
     time::Instant,
     trace::{Event, event::WaitReason},
     turn::Turn,
-    wire::Api,
 };
 
 #[derive(Clone, Debug)]
@@ -25,7 +25,15 @@ enum Awaited {
     /// The coordinator has its deadline.
     Members,
     /// So many decisions, of one coordinator or several.
-    Commits { left: usize, has_failed: bool, answers: Box<CommitAnswers>, deadline: Instant },
+    Commits { left: usize, failure: Option<ErrorCode>, answers: DecisionAnswers, deadline: Instant },
+}
+
+/// The answers to a request whose decisions are on their way into a coordinator's log.
+#[derive(Clone, Debug)]
+pub(in crate::broker) struct DecisionAnswers {
+    pub of_commit: Box<CommitAnswers>,
+    /// No batch of that log holds them. A client that was sent to another coordinator would come again for ever.
+    pub too_large: Frame,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -42,35 +50,34 @@ impl CoordinatorWaits {
     }
 
     /// Until as many decisions for it are committed.
-    pub fn park_commits(&mut self, turn: &mut Turn<'_>, ask: Ask, left: usize, answers: Box<CommitAnswers>) -> Handled {
+    pub fn park_commits(&mut self, turn: &mut Turn<'_>, ask: Ask, left: usize, answers: DecisionAnswers) -> Handled {
         turn.note(Event::RequestParked { request: ask.request, why: WaitReason::HighWatermark });
         let deadline = turn.now.monotonic + COMMIT_PATIENCE;
-        let awaited = Awaited::Commits { left, has_failed: false, answers, deadline };
+        let awaited = Awaited::Commits { left, failure: None, answers, deadline };
         self.parked.insert(ask.request, Parked { ask, awaited });
         Handled::Parked
     }
 
     /// A coordinator's answer. Nothing if nobody waits for it any more, or others are to answer too.
     pub fn on_told(&mut self, turn: &mut Turn<'_>, request: RequestId, told: Told) -> Released {
-        if let (Some(Parked { awaited: Awaited::Commits { left, has_failed, .. }, .. }), Told::Stored(result)) =
+        if let (Some(Parked { awaited: Awaited::Commits { left, failure, .. }, .. }), Told::Stored(result)) =
             (self.parked.get_mut(&request), &told)
         {
             *left -= 1;
-            *has_failed |= result.is_err();
+            *failure = failure.or(result.err());
             if *left > 0 {
                 return Released::new();
             }
         }
         let Some(Parked { ask, awaited }) = self.parked.remove(&request) else { return Released::new() };
         turn.note(Event::RequestReleased { request, expired: false });
-        let handled = match (awaited, told) {
-            // It is too large for the log. Sent to another coordinator it would come again for ever, and each time upset a classic group.
-            (_, Told::Stored(Err(error @ ErrorCode::UnknownServerError))) if ask.api == Api::ConsumerGroupHeartbeat => {
-                ask.reply(&consumer_group_heartbeat::refused(ask.refuse(turn, error)))
-            }
-            (Awaited::Commits { has_failed: true, answers, .. }, _) => Handled::Reply(answers.failed),
-            (Awaited::Commits { answers, .. }, _) => Handled::Reply(answers.done),
-            (Awaited::Members, told) => answer(turn, ask, told),
+        let handled = match awaited {
+            Awaited::Commits { failure, answers, .. } => Handled::Reply(match failure {
+                None => answers.of_commit.done,
+                Some(ErrorCode::UnknownServerError) => answers.too_large,
+                Some(_) => answers.of_commit.failed,
+            }),
+            Awaited::Members => answer(turn, ask, told),
         };
         vec![(ask, handled)]
     }
@@ -83,7 +90,7 @@ impl CoordinatorWaits {
         for request in late {
             if let Some(Parked { ask, awaited: Awaited::Commits { answers, .. } }) = self.parked.remove(&request) {
                 turn.note(Event::RequestReleased { request, expired: true });
-                released.push((ask, Handled::Reply(answers.late)));
+                released.push((ask, Handled::Reply(answers.of_commit.late)));
             }
         }
         released

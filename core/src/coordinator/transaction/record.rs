@@ -36,6 +36,9 @@ statuses! { Empty = 0, Ongoing = 1, PrepareCommit = 2, PrepareAbort = 3, Complet
 /// Those that Kafka knows beside ours: none of them is ever written.
 const STATUSES_UNWRITTEN: [&str; 2] = ["Dead", "PrepareEpochFence"];
 
+/// Of the tagged fields that an end may add to a transaction's record: the next producer id, and the client's version.
+const END_BYTES: usize = (2 + 8) + (2 + 2);
+
 impl Status {
     pub fn is_prepared(self) -> bool {
         matches!(self, Self::PrepareCommit | Self::PrepareAbort)
@@ -130,6 +133,11 @@ impl LogRecord for TransactionRecord {
             None => None,
         };
         Some(Self { id, value })
+    }
+
+    /// T8: what is open can be ended.
+    fn growth(&self) -> usize {
+        self.value.as_ref().filter(|value| value.status == Status::Ongoing).map_or(0, |_| END_BYTES)
     }
 }
 

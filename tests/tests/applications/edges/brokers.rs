@@ -79,8 +79,8 @@ const IN_THE_WAY: &[&str] = &[
     "log.retention.ms=1: nothing",
     "log.segment.bytes=1: RECORD_LIST_TOO_LARGE",
     // The coordinator's own records are too large.
-    "message.max.bytes=0: REQUEST_TIMED_OUT",
-    "message.max.bytes=1: REQUEST_TIMED_OUT",
+    "message.max.bytes=0: UNKNOWN_SERVER_ERROR",
+    "message.max.bytes=1: UNKNOWN_SERVER_ERROR",
     "broker.session.timeout.ms=1: INVALID_REPLICATION_FACTOR",
     "broker.heartbeat.interval.ms=2147483647: REQUEST_TIMED_OUT",
     "log.message.timestamp.before.max.ms=0: INVALID_TIMESTAMP",
@@ -95,7 +95,7 @@ const IN_THE_WAY: &[&str] = &[
     "group.initial.rebalance.delay.ms=2147483647: nothing",
     "group.consumer.session.timeout.ms=1: nothing",
     "transaction.state.log.num.partitions=2147483647: REQUEST_TIMED_OUT",
-    "transaction.state.log.segment.bytes=1: REQUEST_TIMED_OUT",
+    "transaction.state.log.segment.bytes=1: UNKNOWN_SERVER_ERROR",
     "transaction.max.timeout.ms=1: INVALID_TRANSACTION_TIMEOUT",
 ];
 
