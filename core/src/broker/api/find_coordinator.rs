@@ -43,16 +43,21 @@ impl Topics {
         request: FindCoordinatorRequest,
     ) -> Handled {
         let mut response = FindCoordinatorResponse::default();
-        if ask.version >= SEVERAL_FROM {
+        let is_several = ask.version >= SEVERAL_FROM;
+        if is_several && request.coordinator_keys.is_empty() {
+            return ask.reply(&response);
+        }
+        let topic = self.topic_of_coordinators(turn, ask, request.key_type);
+        let find = |key: &str| topic.and_then(|topic| self.find_coordinator(topic, key));
+        if is_several {
             for key in request.coordinator_keys {
-                let found = self.find_coordinator(turn, ask, request.key_type, &key);
-                let mut told = told(turn, ask, found);
+                let mut told = told(turn, ask, find(&key));
                 told.key = key;
                 response.coordinators.push(told);
             }
             return ask.reply(&response);
         }
-        let found = self.find_coordinator(turn, ask, request.key_type, &request.key);
+        let found = find(&request.key);
         let is_found = found.is_ok();
         let told = told(turn, ask, found);
         response.error_code = told.error_code;
@@ -62,13 +67,8 @@ impl Topics {
         ask.reply(&response)
     }
 
-    fn find_coordinator(
-        &mut self,
-        turn: &mut Turn<'_>,
-        ask: Ask,
-        kind: i8,
-        key: &str,
-    ) -> Result<ToldBroker, ErrorCode> {
+    /// Its id, and how many partitions it has.
+    fn topic_of_coordinators(&mut self, turn: &mut Turn<'_>, ask: Ask, kind: i8) -> Result<(TopicId, i32), ErrorCode> {
         let name = match kind {
             GROUP => OFFSETS_TOPIC,
             TRANSACTION => TRANSACTIONS_TOPIC,
@@ -79,7 +79,11 @@ impl Topics {
             self.create_internal(turn, name);
             return Err(ErrorCode::CoordinatorNotAvailable);
         };
-        let id = TopicPartition { topic: topic.id, partition: partition_of(key, topic.partitions) };
+        Ok((topic.id, topic.partitions))
+    }
+
+    fn find_coordinator(&self, (topic, partitions): (TopicId, i32), key: &str) -> Result<ToldBroker, ErrorCode> {
+        let id = TopicPartition { topic, partition: partition_of(key, partitions) };
         let leader = self.told_replicas(id).leader;
         let mut brokers = self.catalog.told_brokers().into_iter();
         brokers.find(|broker| broker.id == leader && !broker.is_fenced).ok_or(ErrorCode::CoordinatorNotAvailable)
@@ -100,4 +104,26 @@ fn told(turn: &mut Turn<'_>, ask: Ask, found: Result<ToldBroker, ErrorCode>) -> 
         }
     }
     told
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{broker::tests::TestBroker, wire::Api};
+
+    fn errors(broker: &mut TestBroker, keys: &[&str]) -> Vec<i16> {
+        let mut request = FindCoordinatorRequest::default();
+        request.coordinator_keys = keys.iter().copied().map(StrBytes::from).collect();
+        let asked = broker.ask((Api::FindCoordinator, SEVERAL_FROM), &request, Topics::on_find_coordinator);
+        asked.answer::<FindCoordinatorResponse>().coordinators.iter().map(|told| told.error_code).collect()
+    }
+
+    #[test]
+    fn the_first_key_has_the_topic_made_and_all_of_its_request_ask_again() {
+        let mut broker = TestBroker::new();
+        assert_eq!(errors(&mut broker, &[]), []);
+        assert_eq!(errors(&mut broker, &["a", "b"]), [ErrorCode::CoordinatorNotAvailable.code(); 2]);
+        broker.commit();
+        assert_eq!(errors(&mut broker, &["a", "b"]), [0; 2]);
+    }
 }
