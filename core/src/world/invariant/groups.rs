@@ -56,6 +56,7 @@ impl GroupGhost {
             self.check_offsets((place, partition.leader_epoch()), coordinator.committed())?;
             for (id, group) in coordinator.committed().consumers() {
                 check_group(id, group)?;
+                check_covered(id, group, broker.topics())?;
                 self.check_epochs(place, id, group)?;
             }
             let most = broker.topics().catalog.config.group_members_max as usize;
@@ -157,6 +158,23 @@ fn check_group(id: &str, group: &ConsumerGroup) -> Checked {
         Some(partition) => Err(("G4", format!("two members of {id} are to have {partition:?}"))),
         None => Ok(()),
     }
+}
+
+/// G4: somebody is to have each partition of a topic that a member names, once the group has heard of it.
+fn check_covered(id: &str, group: &ConsumerGroup, topics: &Topics) -> Checked {
+    if !group.is_assigned_of(topics) {
+        return Ok(());
+    }
+    let named = group.members.values().flat_map(|member| &member.metadata.subscribed_topic_names);
+    for topic in named.filter_map(|name| topics.catalog.topic_named(name)) {
+        for partition in 0..topic.partitions {
+            let wanted = TopicPartition { topic: topic.id, partition };
+            if !group.targets.values().any(|target| target.contains(&wanted)) {
+                return Err(("G4", format!("no member of {id} is to have {} {partition}", topic.name)));
+            }
+        }
+    }
+    Ok(())
 }
 
 /// G8: what a coordinator knows is what its log says.

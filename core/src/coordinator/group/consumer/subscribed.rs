@@ -52,6 +52,11 @@ impl Subscribed {
 }
 
 impl ConsumerGroup {
+    /// Whether its targets are those of its members and of these topics as they are now, so that no heartbeat would assign anew.
+    pub fn is_assigned_of(&self, topics: &dyn TopicView) -> bool {
+        self.assignment_epoch == self.epoch && self.metadata_hash == Subscribed::of(self, topics).hash()
+    }
+
     /// Takes out the topics that any member subscribes to, whether or not they are there.
     pub fn remove_subscribed(&self, topics: &mut SortedSet<&str>) {
         let named = self.named_topics();
