@@ -37,7 +37,7 @@ enum Door {
         arguments: Vec<String>,
     },
     /// Run simulated clusters with faults; all that follows goes to the simulator, but for `--mutants [CODE…]`, which
-    /// puts old bugs back and has the simulator find them
+    /// puts old bugs back and has the simulator find them, and `--mutants --build`, which only compiles them
     #[command(disable_help_flag = true)]
     Sim {
         #[arg(trailing_var_arg = true, allow_hyphen_values = true)]

@@ -5,6 +5,7 @@
 //! guard, which must be found. `canary.patch` must be found at once, or nothing here can be believed.
 
 mod patch;
+mod together;
 mod tree;
 
 use std::{
@@ -38,6 +39,9 @@ pub fn mutants(codes: &[String]) -> ExitCode {
         Ok(all) => all,
         Err(why) => return refuse(&why),
     };
+    if codes == ["--build"] {
+        return compile(&all);
+    }
     let is_chosen = |mutant: &Mutant| codes.is_empty() || codes.iter().any(|code| mutant.is_of(code));
     let chosen: Vec<&Mutant> = all.iter().filter(|mutant| is_chosen(mutant)).collect();
     if let Some(unknown) = codes.iter().find(|code| !all.iter().any(|mutant| mutant.is_of(code))) {
@@ -61,6 +65,20 @@ pub fn mutants(codes: &[String]) -> ExitCode {
     if wrong == 0 { ExitCode::SUCCESS } else { ExitCode::FAILURE }
 }
 
+fn compile(all: &[Mutant]) -> ExitCode {
+    let broken = match together::broken(all) {
+        Ok(broken) => broken,
+        Err(why) => return refuse(&why),
+    };
+    broken.iter().for_each(|why| println!("WRONG: {why}"));
+    println!("{} mutants, {} do not compile", all.len(), broken.len());
+    if broken.is_empty() { ExitCode::SUCCESS } else { ExitCode::FAILURE }
+}
+
+fn fresh_tree() -> Result<Tree, String> {
+    Tree::fresh(&run::root(), &run::target_dir().join("mutants"))
+}
+
 fn folder() -> PathBuf {
     run::root().join("tests").join("mutants")
 }
@@ -75,7 +93,7 @@ fn refuse(why: &str) -> ExitCode {
 /// # Errors
 /// One line: it is not as it should be.
 fn try_out(mutant: &Mutant) -> Result<String, String> {
-    let tree = Tree::fresh(&run::root(), &run::target_dir().join("mutants"))?;
+    let tree = fresh_tree()?;
     mutant.patch.apply(tree.path())?;
     build(&tree)?;
     let is_hidden = folder().join(format!("{}.equivalent.md", mutant.name)).exists();

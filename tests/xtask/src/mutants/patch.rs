@@ -12,6 +12,7 @@
 //! ```
 
 use std::{
+    collections::BTreeMap,
     fs,
     path::{Path, PathBuf},
 };
@@ -124,15 +125,20 @@ impl Patch {
         self.hunks.iter().map(|hunk| hunk.changed).sum()
     }
 
+    /// All of it or nothing.
+    ///
     /// # Errors
     /// One line: what it changes is not there, or there twice.
     pub fn apply(&self, root: PathBuf) -> Result<(), String> {
+        let mut changed: BTreeMap<PathBuf, String> = BTreeMap::new();
         for hunk in &self.hunks {
             let path = root.join(&hunk.file);
-            let changed = hunk.applied_to(&super::read(&path)?)?;
-            fs::write(&path, changed).map_err(|why| format!("{}: {why}", path.display()))?;
+            let text = changed.remove(&path).map_or_else(|| super::read(&path), Ok)?;
+            changed.insert(path, hunk.applied_to(&text)?);
         }
-        Ok(())
+        changed
+            .iter()
+            .try_for_each(|(path, text)| fs::write(path, text).map_err(|why| format!("{}: {why}", path.display())))
     }
 }
 

@@ -74,7 +74,8 @@ const ALL: &[Suite] = {
         Suite::new("licences", Cargo, Fast, Here(licences::licences)),
         Suite::new("clippy", Cargo, Fast, Programs(clippy)).needs(&[Tool::Linters]),
         Suite::new("cargo test", Cargo, Fast, Programs(native_tests)),
-        Suite::new("mutants", Cargo, Full, Programs(mutants)),
+        Suite::new("mutants build", Cargo, Plain, Programs(mutants_build)),
+        Suite::new("mutants are found", Cargo, Full, Programs(mutants)),
         Suite::new("worlds", Cargo, Plain, Programs(of_worlds)),
         Suite::new("clippy for wasm", Cargo, Plain, Programs(clippy_for_wasm))
             .needs(&[Tool::Linters, Tool::WasmTarget]),
@@ -180,8 +181,14 @@ fn native_tests(_: &Toolbox, _: Effort) -> Result<Vec<Command>, String> {
 }
 
 /// Through its door, as anyone runs them.
+const MUTANTS: [&str; 7] = ["run", "--quiet", "--package", "xtask", "--", "sim", "--mutants"];
+
 fn mutants(_: &Toolbox, _: Effort) -> Result<Vec<Command>, String> {
-    Ok(vec![run::cargo(&["run", "--quiet", "--package", "xtask", "--", "sim", "--mutants"])])
+    Ok(vec![run::cargo(&MUTANTS)])
+}
+
+fn mutants_build(_: &Toolbox, _: Effort) -> Result<Vec<Command>, String> {
+    Ok(vec![run::cargo(&[&MUTANTS[..], &["--build"]].concat())])
 }
 
 fn of_worlds(_: &Toolbox, effort: Effort) -> Result<Vec<Command>, String> {
@@ -345,8 +352,8 @@ mod tests {
 
     #[test]
     fn a_word_that_would_run_nothing_is_refused() {
-        assert_eq!(check_word(Effort::Full, "mutants"), Ok(()));
-        assert!(check_word(Effort::Plain, "mutants").is_err_and(|why| why.contains("--full")));
+        assert_eq!(check_word(Effort::Full, "franz-go"), Ok(()));
+        assert!(check_word(Effort::Plain, "franz-go").is_err_and(|why| why.contains("--full")));
         assert!(check_word(Effort::Full, "chromium").is_err_and(|why| why.contains("web in Chromium")));
     }
 
