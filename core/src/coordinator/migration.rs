@@ -149,6 +149,10 @@ impl Coordinator {
         let changed = records.iter().filter_map(|record| match record {
             OffsetsRecord::ConsumerGroupMetadata { group, .. }
             | OffsetsRecord::ConsumerGroupMemberMetadata { group, .. } => Some(Arc::clone(group)),
+            // One that the log never took would be in the way of every expiry.
+            OffsetsRecord::GroupMetadata { group, value: None } if self.recorded().has(group) => {
+                Some(Arc::clone(group))
+            }
             _ => None,
         });
         for id in &changed.collect::<SortedSet<GroupId>>() {

@@ -44,6 +44,14 @@ impl Recorded {
         &self.consumers
     }
 
+    /// Whether anything is known of the group.
+    pub fn has(&self, id: &GroupId) -> bool {
+        self.classics.contains_key(id)
+            || self.consumers.contains_key(id)
+            || self.offsets.contains_key(id)
+            || self.pending_of(id).next().is_some()
+    }
+
     /// Whether an open transaction may change the offset (T6).
     pub fn is_pending(&self, group: &GroupId, topic: &Arc<str>, partition: PartitionIndex) -> bool {
         let key = (Arc::clone(group), Arc::clone(topic), partition);

@@ -357,6 +357,28 @@ fn offsets_outlive_their_group_by_the_retention() {
 }
 
 #[test]
+fn a_group_stays_whose_deletion_the_log_refuses_unless_the_log_has_nothing_of_it() {
+    let stays = |is_committed: bool| {
+        let mut stage = Stage::new();
+        let refuse = |stage: &mut Stage| {
+            for decision in stage.coordinator.take_decisions() {
+                stage.coordinator.on_refused(at(0), decision, ErrorCode::UnknownServerError);
+            }
+        };
+        stage.commit(0, ("", -1), 5).unwrap();
+        if is_committed {
+            _ = stage.settle(0)
+        } else {
+            refuse(&mut stage)
+        }
+        stage.coordinator.delete(RequestId(9), &"g".into()).unwrap();
+        refuse(&mut stage);
+        stage.coordinator.listed().count() == 1
+    };
+    assert_eq!([true, false].map(stays), [true, false]);
+}
+
+#[test]
 fn a_group_falls_to_the_partition_that_java_says() {
     // `"a".hashCode()` is 97; the hash of the last is `Integer.MIN_VALUE`, whose absolute value is taken for 0.
     for (group, partition) in [("", 0), ("a", 47), ("console-consumer-1", 24), ("polygenelubricants", 0)] {
