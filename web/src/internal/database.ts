@@ -2,6 +2,7 @@
 
 import { OttlaError } from '../public/error.js';
 import { invalid } from './given.js';
+import { patience } from './sleep.js';
 
 /** How long a page that was just reloaded may need to let go of what it had open. */
 const PATIENCE_MS = 1_000;
@@ -81,7 +82,7 @@ function removeDatabase(name: string): Promise<void> {
     request.onsuccess = () => resolve();
     request.onerror = () => reject(new OttlaError('no-storage', request.error?.message));
     const giveUp = () => reject(new OttlaError('in-use', 'the database is open in another tab'));
-    request.onblocked = () => setTimeout(giveUp, BLOCKED_MS);
-    setTimeout(giveUp, DELETED_MS);
+    request.onblocked = () => void patience(BLOCKED_MS).then(giveUp);
+    void patience(DELETED_MS).then(giveUp);
   });
 }

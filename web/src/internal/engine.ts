@@ -11,6 +11,7 @@ import { OttlaError } from '../public/error.js';
 import type { Ended } from '../public/types.js';
 import { invalid } from './given.js';
 import { fromEngine, type CallName, type FromEngine, type Port, type Refused, type ToEngine } from './protocol.js';
+import { patience } from './sleep.js';
 import { trustedScript } from './trusted.js';
 
 /** A Worker that has not said hello by then is not waited for. */
@@ -76,7 +77,7 @@ export class Engine {
         resolve(false);
       };
       worker.addEventListener('error', refuse, { once: true });
-      setTimeout(() => resolve(false), HELLO_MS);
+      void patience(HELLO_MS).then(() => resolve(false));
     });
     if (!(await hello)) {
       worker.terminate();
