@@ -54,12 +54,12 @@ fn commit(broker: &mut Driven<Node>, group: &str) -> i16 {
     ask_of_partition(broker, OFFSET_COMMIT, [string(group), vec![0xff; 4], string("")].concat(), 0, &[0; 10])
 }
 
-/// Both of its coordinators' logs are there, and take no batch of more than 300 bytes.
+/// Both of its coordinators' logs are there, and take no batch of more than 300 bytes. Its topic takes none but markers.
 fn with_small_logs() -> Driven<Node> {
     let small = [("transaction.state.log.segment.bytes", "300"), ("offsets.topic.segment.bytes", "300")];
     let mut broker = start(configured(&small));
     broker.open(1);
-    assert_eq!(frames::created(broker.ask(1, &frames::create_topic(1, "t", 60, &[]))), 0);
+    assert_eq!(frames::created(broker.ask(1, &frames::create_topic(1, "t", 60, &[("max.message.bytes", "1")]))), 0);
     for kind in [0, 1] {
         ask(&mut broker, FIND_COORDINATOR, &[string("first"), vec![kind]].concat());
     }

@@ -10,8 +10,8 @@
 //!
 //! Differs from Kafka
 //! - A cluster holds 10,000 partitions at most; beyond them it is POLICY_VIOLATION.
-//! - With more partitions of `__consumer_offsets`, groups are looked for in other partitions, and not found, at once;
-//!   in Kafka after a restart.
+//! - With more partitions of `__consumer_offsets` or `__transaction_state`, groups or transactions are looked for in other
+//!   partitions, and not found, at once; in Kafka after a restart.
 
 use kafka_wire::{
     CreatePartitionsRequest, CreatePartitionsResponse, create_partitions_request::CreatePartitionsTopic,

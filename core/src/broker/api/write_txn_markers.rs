@@ -12,6 +12,7 @@
 //!
 //! Differs from Kafka
 //! - Once a request has queued 64 MiB for storage its other markers are REQUEST_TIMED_OUT, and their coordinator sends them again.
+//! - A marker is written whatever the topic's `max.message.bytes`. Where it is larger, Kafka's transaction stays prepared.
 
 use std::sync::Arc;
 
