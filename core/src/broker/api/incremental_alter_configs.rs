@@ -21,7 +21,8 @@
 //! - Of 10,000 groups at most configs are kept, and of none whose id has more than 1,000 bytes: POLICY_VIOLATION.
 //! - Segments and the cleaner's buffer may be smaller than Kafka's 1 MiB, and `log.retention.ms` may be 0.
 //! - Threads go to any number at once, up to 10,000 for IO and 1,000 for the network; Kafka's are at most doubled or halved.
-//! - Empty items of `cleanup.policy` are passed over, where Kafka refuses them. A ratio of NaN is refused, where Kafka takes it.
+//! - Empty items of `cleanup.policy` are passed over, where Kafka refuses them. As a ratio, floating point's "not a number"
+//!   is refused, where Kafka takes it.
 //! - A broker on its own takes a `min.insync.replicas` for itself; Kafka refuses that while it keeps eligible leader replicas.
 //! - A config of a broker that is not known is refused; Kafka keeps whatever a broker is told.
 //! - An operation that does not exist is INVALID_REQUEST; there Kafka is at a loss (UNKNOWN_SERVER_ERROR).
