@@ -11,7 +11,8 @@ use crate::run;
 /// # Errors
 /// One line: the tree cannot be copied, or cargo does not start.
 pub fn broken(all: &[Mutant]) -> Result<Vec<String>, String> {
-    let (mut rounds, mut broken) = (vec![Vec::from_iter(all)], Vec::new());
+    // The first round is of none: a core that does not compile would be blamed on each mutant in turn.
+    let (mut rounds, mut broken) = (vec![Vec::from_iter(all), Vec::new()], Vec::new());
     while let Some(round) = rounds.pop() {
         let tree = fresh_tree()?;
         let (mut made, mut later) = (Vec::new(), Vec::new());
