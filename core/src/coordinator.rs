@@ -137,11 +137,7 @@ impl Coordinator {
             decisions: Vec::new(),
             decider,
         };
-        let recorded = coordinator.recorded();
-        let groups = recorded.classics().keys().chain(recorded.consumers().keys());
-        let ids: SortedSet<GroupId> =
-            groups.chain(recorded.offsets().keys()).chain(recorded.pending_groups()).cloned().collect();
-        for id in ids.iter() {
+        for id in &coordinator.recorded().groups() {
             if coordinator.recorded().consumers().contains_key(id) {
                 coordinator.time_sessions(topics, id);
             }
@@ -166,6 +162,24 @@ impl Coordinator {
             self.sessions.remove(id);
         }
         self.reschedule(id);
+    }
+
+    /// The log did not take these records: who was to come or go has not, and a group is there, of the kind that it was.
+    fn take_back(&mut self, now: Now, records: &[OffsetsRecord]) {
+        let changed = records.iter().filter_map(|record| match record {
+            OffsetsRecord::ConsumerGroupMetadata { group, .. }
+            | OffsetsRecord::ConsumerGroupMemberMetadata { group, .. } => Some(Arc::clone(group)),
+            // One that the log never took would be in the way of every expiry.
+            OffsetsRecord::GroupMetadata { group, value: None } if self.recorded().has(group) => {
+                Some(Arc::clone(group))
+            }
+            _ => None,
+        });
+        for id in &changed.collect::<SortedSet<GroupId>>() {
+            self.load_group(now, id);
+            // L7: else its last member of the consumer protocol could never go.
+            self.with_sessions(id, |sessions| sessions.is_too_large |= migration::changes_kind(records));
+        }
     }
 
     /// Everything that was decided, committed or not.

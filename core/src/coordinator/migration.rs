@@ -10,9 +10,7 @@ use super::{
         consumer::{Claim, join, remove},
     },
 };
-use crate::{
-    config::group::MigrationPolicy, error::ErrorCode, record::internal::OffsetsRecord, sorted::SortedSet, time::Now,
-};
+use crate::{config::group::MigrationPolicy, error::ErrorCode, record::internal::OffsetsRecord, time::Now};
 
 impl Coordinator {
     /// JoinGroup, where the coordinator assigns. `new_id` is for who has none.
@@ -142,24 +140,6 @@ impl Coordinator {
         self.reschedule(id);
         records.push(OffsetsRecord::GroupMetadata { group: Arc::clone(id), value: Some(value) });
         Some(records)
-    }
-
-    /// The log did not take these records: who was to come or go has not, and a group is of the kind that it was.
-    pub(super) fn take_back(&mut self, now: Now, records: &[OffsetsRecord]) {
-        let changed = records.iter().filter_map(|record| match record {
-            OffsetsRecord::ConsumerGroupMetadata { group, .. }
-            | OffsetsRecord::ConsumerGroupMemberMetadata { group, .. } => Some(Arc::clone(group)),
-            // One that the log never took would be in the way of every expiry.
-            OffsetsRecord::GroupMetadata { group, value: None } if self.recorded().has(group) => {
-                Some(Arc::clone(group))
-            }
-            _ => None,
-        });
-        for id in &changed.collect::<SortedSet<GroupId>>() {
-            self.load_group(now, id);
-            // L7: else its last member of the consumer protocol could never go.
-            self.with_sessions(id, |sessions| sessions.is_too_large |= changes_kind(records));
-        }
     }
 }
 

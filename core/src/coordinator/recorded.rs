@@ -12,7 +12,7 @@ use crate::{
         OffsetsRecord, TransactionMarker,
         offsets::{GroupMetadataValue, OffsetCommitValue},
     },
-    sorted::SortedMap,
+    sorted::{SortedMap, SortedSet},
 };
 
 /// Up to where a group has read, by topic and partition.
@@ -44,7 +44,13 @@ impl Recorded {
         &self.consumers
     }
 
-    /// Whether anything is known of the group.
+    /// Those of which anything is known.
+    pub fn groups(&self) -> SortedSet<GroupId> {
+        let with_records = self.classics.keys().chain(self.consumers.keys());
+        with_records.chain(self.offsets.keys()).chain(self.pending_groups()).cloned().collect()
+    }
+
+    /// Whether it is one of `groups`.
     pub fn has(&self, id: &GroupId) -> bool {
         self.classics.contains_key(id)
             || self.consumers.contains_key(id)
