@@ -153,7 +153,11 @@ pub fn request(api_key: i16, version: i16, correlation: i32, body: &[u8]) -> Byt
     frame.freeze()
 }
 
+/// With its length before it, for the body of a `request`.
+pub fn string(text: &str) -> Vec<u8> {
+    [&(text.len() as i16).to_be_bytes(), text.as_bytes()].concat()
+}
+
 fn put_string(bytes: &mut BytesMut, text: &str) {
-    bytes.put_i16(text.len() as i16);
-    bytes.put_slice(text.as_bytes());
+    bytes.put_slice(&string(text));
 }

@@ -2,7 +2,10 @@
 
 use bytes::BufMut;
 
-use super::{frames::Reader, *};
+use super::{
+    frames::{Reader, string},
+    *,
+};
 
 /// Keys of APIs, each with a version.
 const OFFSET_COMMIT: (i16, i16) = (8, 5);
@@ -12,10 +15,6 @@ const ADD_PARTITIONS_TO_TXN: (i16, i16) = (24, 1);
 
 const TIMEOUT_MS: i32 = 1_000;
 const UNKNOWN_SERVER_ERROR: i16 = -1;
-
-fn string(text: &str) -> Vec<u8> {
-    [&(text.len() as i16).to_be_bytes(), text.as_bytes()].concat()
-}
 
 /// Behind its correlation id and throttle time.
 fn ask(broker: &mut Driven<Node>, (key, version): (i16, i16), body: &[u8]) -> Reader {
