@@ -237,7 +237,7 @@ impl Broker {
     /// This node is not the controller (any more). True if the request came in an envelope, which its sender gets back; any
     /// other is to be answered in its API's own words.
     pub fn give_back(&mut self, turn: &mut Turn<'_>, request: RequestId) -> bool {
-        let given_back = self.waits.envelopes.give_back(request);
+        let given_back = self.waits.envelopes.give_back(turn, request);
         let is_enveloped = given_back.is_some();
         if is_enveloped {
             self.waits.peer.release(turn, request);
@@ -440,7 +440,7 @@ impl Broker {
     }
 
     fn conclude(&mut self, turn: &mut Turn<'_>, ask: Ask, handled: Handled) {
-        let frame = match self.waits.envelopes.seal(ask.request, handled) {
+        let frame = match self.waits.envelopes.seal(turn, ask.request, handled) {
             Handled::Reply(frame) => Some(frame),
             Handled::Silent => None,
             Handled::Parked => return self.leave_if_gone(ask.connection),

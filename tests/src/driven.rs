@@ -11,9 +11,11 @@ use ottla_core::{
     ids::{ConnectionId, Offset, TopicPartition},
     log::DirOptions,
     machine::Machine,
-    node::{Node, NodeOptions},
+    node::NodeOptions,
     time::{Instant, Now, Timestamp},
 };
+
+use crate::audit::Audited;
 
 /// What lies in a log dir.
 pub type Files = BTreeMap<FileName, Bytes>;
@@ -24,7 +26,7 @@ const WALL_START: i64 = 1_700_000_000_000;
 /// The broker, its disk and what came out of it.
 #[derive(Clone, Debug)]
 pub struct DrivenBroker {
-    node: Node,
+    audited: Audited,
     now: Instant,
     disk: Disk,
     pub answers: Vec<NodeAnswer>,
@@ -42,7 +44,7 @@ impl DrivenBroker {
             _ = disk.commit(vec![WriteOp::Put { file, bytes }], true);
         }
         Self {
-            node: node(BrokerConfig::default(), 1),
+            audited: node(BrokerConfig::default(), 1),
             now: Instant(0),
             disk,
             answers: Vec::new(),
@@ -58,7 +60,7 @@ impl DrivenBroker {
 
     /// It is killed, and another run opens what it left. No time passes.
     pub fn restart(&mut self, config: BrokerConfig) {
-        self.node = node(config, self.now.0);
+        self.audited = node(config, self.now.0);
         self.open();
     }
 
@@ -87,7 +89,7 @@ impl DrivenBroker {
     pub fn pass(&mut self, within: u64, count: u32) {
         let end = Instant(self.now.0.saturating_add(within));
         for _ in 0..count {
-            let Some(deadline) = self.node.next_deadline().filter(|deadline| *deadline <= end) else { break };
+            let Some(deadline) = self.audited.next_deadline().filter(|deadline| *deadline <= end) else { break };
             self.now = self.now.max(deadline);
             self.take(Input::Tick);
         }
@@ -112,7 +114,7 @@ impl DrivenBroker {
 
     /// Each partition's first offset and the one behind its last.
     pub fn log_ends(&self) -> BTreeMap<TopicPartition, (Offset, Offset)> {
-        let partitions = self.node.topics().into_iter().flat_map(|topics| topics.partitions.iter());
+        let partitions = self.audited.node().topics().into_iter().flat_map(|topics| topics.partitions.iter());
         partitions.map(|it| (it.id(), (it.log().log_start_offset(), it.log().log_end_offset()))).collect()
     }
 
@@ -122,7 +124,7 @@ impl DrivenBroker {
         while let Some(input) = inputs.pop_front() {
             let wall = self.wall();
             let mut effects = Vec::new();
-            self.node.handle(Now { monotonic: self.now, wall }, input, &mut effects);
+            self.audited.handle(Now { monotonic: self.now, wall }, input, &mut effects);
             inputs.extend(effects.into_iter().filter_map(|effect| self.carry_out(effect)));
         }
     }
@@ -159,9 +161,9 @@ pub fn answer_of_disk<Call>(disk: &mut Disk, effect: Effect<NodeAnswer>) -> Resu
     Ok(done.unwrap_or_else(|why| Input::Failed { io, why }))
 }
 
-fn node(config: BrokerConfig, seed: u64) -> Node {
+fn node(config: BrokerConfig, seed: u64) -> Audited {
     let address = Address { host: "broker".to_owned(), port: 9092 };
     let dir = DirOptions { kept_room: 16, ..DirOptions::default() };
     let config = BrokerConfig { flush_messages: 1, ..config };
-    Node::new(NodeOptions { seed, trace_kept: 0, config, dir, ..NodeOptions::new(address) })
+    Audited::new(NodeOptions { seed, config, dir, ..NodeOptions::new(address) })
 }

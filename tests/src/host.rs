@@ -49,6 +49,7 @@ pub use clock::PlatformClock;
 pub use cluster::{Cluster, ClusterOptions, OnTold, Told};
 pub use command::{Command, NoCommand, Verb};
 pub use neighbours::Neighbours;
+pub use node::node_options;
 pub use process::{BrokerArguments, Said, config};
 pub use properties::{broker_config, is_inert};
 pub use serve::{Door, Listeners, Served};

@@ -2,6 +2,7 @@
 
 pub mod apache;
 pub mod asker;
+pub mod audit;
 pub mod client;
 pub mod cpu;
 pub mod descriptors;

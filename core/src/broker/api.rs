@@ -121,13 +121,28 @@ pub(super) enum Handled {
 pub(super) struct CommitAnswers {
     pub done: Frame,
     /// Storage refused the change.
-    pub failed: Frame,
+    pub failed: FailedAnswer,
     /// The request's time is over. The change may still happen.
-    pub late: Frame,
+    pub late: FailedAnswer,
+}
+
+/// An answer that tells an error, made before it is known whether it goes.
+#[derive(Clone, Debug)]
+pub(super) struct FailedAnswer {
+    error: ErrorCode,
+    pub frame: Frame,
+}
+
+impl FailedAnswer {
+    /// It goes: only now is the request refused (P6).
+    pub fn tell(self, turn: &mut Turn<'_>, ask: Ask) -> Handled {
+        ask.refuse(turn, self.error);
+        Handled::Reply(self.frame)
+    }
 }
 
 impl Ask {
-    /// Traces that this error is told, and gives its number.
+    /// Traces that this error is told (P6), and gives its number.
     pub fn refuse(self, turn: &mut Turn<'_>, error: ErrorCode) -> i16 {
         turn.note(Event::RequestRefused { request: self.request, error });
         error.code()
@@ -145,7 +160,17 @@ impl Ask {
         timeout_ms: i32,
         response: impl Fn(Option<ErrorCode>) -> R,
     ) -> Handled {
-        let errors = (ErrorCode::KafkaStorageError, ErrorCode::RequestTimedOut);
+        self.after_commit_or((ErrorCode::KafkaStorageError, ErrorCode::RequestTimedOut), version, timeout_ms, response)
+    }
+
+    /// `after_commit`, with other errors for a commit that fails and for one that is late.
+    pub fn after_commit_or<R: KafkaEncode>(
+        self,
+        errors: (ErrorCode, ErrorCode),
+        version: u64,
+        timeout_ms: i32,
+        response: impl Fn(Option<ErrorCode>) -> R,
+    ) -> Handled {
         let Some(answers) = self.commit_answers(errors, response) else {
             return Handled::Close(CloseReason::Unencodable);
         };
@@ -159,9 +184,18 @@ impl Ask {
         (failed, late): (ErrorCode, ErrorCode),
         response: impl Fn(Option<ErrorCode>) -> R,
     ) -> Option<Box<CommitAnswers>> {
-        let frame = |error| self.frame(self.version, &response(error));
-        let (done, failed, late) = (frame(None)?, frame(Some(failed))?, frame(Some(late))?);
+        let done = self.frame(self.version, &response(None))?;
+        let (failed, late) = (self.failed_answer(failed, &response)?, self.failed_answer(late, &response)?);
         Some(Box::new(CommitAnswers { done, failed, late }))
+    }
+
+    /// `None` if the version cannot say it.
+    pub fn failed_answer<R: KafkaEncode>(
+        self,
+        error: ErrorCode,
+        response: &impl Fn(Option<ErrorCode>) -> R,
+    ) -> Option<FailedAnswer> {
+        Some(FailedAnswer { error, frame: self.frame(self.version, &response(Some(error)))? })
     }
 
     /// A whole frame: length, header, `response` as of `version`. `None` if the version cannot say it.

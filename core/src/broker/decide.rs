@@ -120,9 +120,13 @@ impl Broker {
 
     /// The decision is committed (`is_done`), or nobody can say whether it will be.
     pub fn answer_due(&mut self, turn: &mut Turn<'_>, DueAnswer { ask, done, failed }: DueAnswer, is_done: bool) {
+        if is_done {
+            return self.answer_wish(turn, ask, done);
+        }
         // A broker that sent it in an envelope looks for the controller that is.
-        if is_done || !self.give_back(turn, ask.request) {
-            self.answer_wish(turn, ask, if is_done { done } else { failed });
+        if !self.give_back(turn, ask.request) {
+            ask.refuse(turn, ErrorCode::NotController);
+            self.answer_wish(turn, ask, failed);
         }
     }
 

@@ -131,10 +131,7 @@ fn open_envelope(
     };
     let inner = match opened {
         Ok(inner) => inner,
-        Err(error) => {
-            ask.refuse(turn, error);
-            return Ok(peer::seal(ask, Err(error)));
-        }
+        Err(error) => return Ok(peer::seal(turn, ask, Err(error))),
     };
     waits.envelopes.on_opened(ask);
     dispatch(turn, topics, waits, inner.ask, inner.body)

@@ -94,6 +94,7 @@ use crate::{
         metadata::SupportedFeature,
     },
     trace::event::CloseReason,
+    turn::Turn,
     wire::Api,
 };
 
@@ -190,7 +191,8 @@ impl Reply {
             Self::Registered(told) => told.err(),
             Self::Heartbeat(told) => told.err(),
             Self::ProducerIds(told) => told.as_ref().err().copied(),
-            Self::IsrAltered(told) => told.as_ref().err().copied(),
+            Self::IsrAltered(Ok(altered)) => altered.iter().find_map(|(_, told)| told.as_ref().err().copied()),
+            Self::IsrAltered(Err(error)) => Some(*error),
         }
     }
 }
@@ -289,7 +291,10 @@ pub(super) fn write(ask: Ask, reply: Reply) -> Handled {
 }
 
 /// Answers an Envelope: with the answer to what was in it, header and body, or with why it is not answered.
-pub(super) fn seal(outer: Ask, told: Result<Bytes, ErrorCode>) -> Handled {
+pub(super) fn seal(turn: &mut Turn<'_>, outer: Ask, told: Result<Bytes, ErrorCode>) -> Handled {
+    if let Err(error) = told {
+        outer.refuse(turn, error);
+    }
     outer.reply(&envelope::response(told))
 }
 

@@ -129,7 +129,7 @@ impl<S: Shard> Seats<S> {
             return ask.reply(&response(None));
         }
         let errors = (ErrorCode::NotCoordinator, ErrorCode::CoordinatorNotAvailable);
-        let too_large = ask.frame(ask.version, &response(Some(ErrorCode::UnknownServerError)));
+        let too_large = ask.failed_answer(ErrorCode::UnknownServerError, &response);
         match ask.commit_answers(errors, response).zip(too_large) {
             Some((of_commit, too_large)) => {
                 self.waits.park_commits(turn, ask, left, DecisionAnswers { of_commit, too_large })

@@ -248,7 +248,7 @@ impl Asked {
     pub fn answers<R: KafkaDecode>(&self) -> [R; 3] {
         match &self.handled {
             Handled::AfterCommit { answers, .. } => {
-                [&answers.done, &answers.failed, &answers.late].map(|frame| self.decode(frame))
+                [&answers.done, &answers.failed.frame, &answers.late.frame].map(|frame| self.decode(frame))
             }
             other => panic!("it does not wait for a commit: {other:?}"),
         }

@@ -14,6 +14,11 @@ use super::{Membership, Seed, properties::set_quorum};
 const REQUESTS_IN_HAND_MAX: u32 = 16;
 
 pub(super) fn make(seed: Seed) -> impl Machine<Call = NodeCall, Answer = NodeAnswer> + 'static {
+    Node::new(node_options(seed))
+}
+
+/// Those of a host's broker.
+pub fn node_options(seed: Seed) -> NodeOptions {
     let network = NetworkLimits { requests_in_hand_max: REQUESTS_IN_HAND_MAX, ..NetworkLimits::default() };
     let Seed { id, address, config, dir, path, random, membership, properties } = seed;
     let log_dir = path.map(|path| path.display().to_string().into());
@@ -21,7 +26,7 @@ pub(super) fn make(seed: Seed) -> impl Machine<Call = NodeCall, Answer = NodeAns
     let cluster = membership.and_then(|membership| cluster_options(id, membership, &properties));
     // Nobody looks at the trace of a host.
     let options = NodeOptions { id, config, dir, seed: random, network, trace_kept: 0, ..NodeOptions::new(address) };
-    Node::new(NodeOptions { log_dir, cluster_id, cluster, ..options })
+    NodeOptions { log_dir, cluster_id, cluster, ..options }
 }
 
 fn cluster_options(id: BrokerId, membership: Membership, properties: &[(String, String)]) -> Option<ClusterOptions> {

@@ -9,12 +9,12 @@ use ottla_core::{
     effect::{Effect, Input, Listener, NodeAnswer, Outcome, StorageError, StorageErrorKind},
     ids::{BrokerId, ConnectionId},
     machine::Machine,
-    node::{Node, NodeOptions, cluster::ClusterOptions},
+    node::{NodeOptions, cluster::ClusterOptions},
     rng::Rng,
     time::{Instant, Now, Timestamp},
     world::{address, peer_address},
 };
-use ottla_tests::driven::answer_of_disk;
+use ottla_tests::{audit::Audited, driven::answer_of_disk};
 
 pub const REQUEST_TIMEOUT: Duration = Duration::from_secs(3);
 pub const API_TIMEOUT: Duration = Duration::from_secs(5);
@@ -43,7 +43,7 @@ pub struct Cluster {
 
 struct Broker {
     process: Process,
-    node: Node,
+    machine: Audited,
     disk: Disk,
     /// It takes no turn before.
     wakes_at: Instant,
@@ -83,8 +83,8 @@ impl Cluster {
             fault_at: now,
         };
         for index in 0..cluster.size as usize {
-            let (process, node) = (cluster.spawn(), cluster.node(index));
-            cluster.brokers.push(Broker { process, node, disk: Disk::default(), wakes_at: now });
+            let (process, machine) = (cluster.spawn(), cluster.machine(index));
+            cluster.brokers.push(Broker { process, machine, disk: Disk::default(), wakes_at: now });
         }
         cluster.run(Duration::from_secs(8), &mut []);
         cluster
@@ -107,13 +107,13 @@ impl Cluster {
         (1..=self.size).map(BrokerId)
     }
 
-    fn node(&mut self, index: usize) -> Node {
+    fn machine(&mut self, index: usize) -> Audited {
         let id = BrokerId(index as i32 + 1);
         let config = self.config.clone();
         let voters = self.ids().map(|id| (id, peer_address(id))).collect();
         let cluster = (self.size > 1).then(|| ClusterOptions::new(voters, peer_address(id)));
         let (seed, cluster_id) = (self.rng.next_u64(), Some("b3R0bGEtYXBwbGljYXRpbw".to_owned()));
-        Node::new(NodeOptions { id, config, cluster, seed, cluster_id, trace_kept: 0, ..NodeOptions::new(address(id)) })
+        Audited::new(NodeOptions { id, config, cluster, seed, cluster_id, ..NodeOptions::new(address(id)) })
     }
 
     pub fn client_options(&mut self) -> ClientOptions {
@@ -147,7 +147,7 @@ impl Cluster {
         let until = self.now + span;
         let mut turns_at_once = 0;
         loop {
-            let of_broker = |it: &Broker| Some(self.next_turn(it.process, &it.node)?.max(it.wakes_at));
+            let of_broker = |it: &Broker| Some(self.next_turn(it.process, &it.machine)?.max(it.wakes_at));
             let turns = self.brokers.iter().map(of_broker).chain(applications.iter().map(|it| it.next_turn(self)));
             let next = turns.enumerate().filter_map(|(index, at)| Some((at?, index))).min();
             let Some((at, index)) = next.filter(|(at, _)| *at <= until) else { return self.now = until };
@@ -176,18 +176,18 @@ impl Cluster {
         self.tell(format_args!("broker {} is away for {away:?}; killed: {is_killed}", index + 1));
         if is_killed {
             self.kill(process);
-            (self.brokers[index].process, self.brokers[index].node) = (self.spawn(), self.node(index));
+            (self.brokers[index].process, self.brokers[index].machine) = (self.spawn(), self.machine(index));
         }
     }
 
     fn serve(&mut self, index: usize) {
         let (process, mut effects) = (self.brokers[index].process, Vec::new());
         let (now, input) = (self.clock(), self.next_input(process));
-        self.brokers[index].node.handle(now, input, &mut effects);
+        self.brokers[index].machine.handle(now, input, &mut effects);
         for effect in effects {
             match answer_of_disk(&mut self.brokers[index].disk, effect) {
                 Ok(input) => self.post(process, Duration::from_micros(300), input),
-                Err(Effect::Answer(NodeAnswer::CannotOpen(_))) => self.brokers[index].node = self.node(index),
+                Err(Effect::Answer(NodeAnswer::CannotOpen(_))) => self.brokers[index].machine = self.machine(index),
                 Err(effect) => _ = self.perform(process, effect),
             }
         }
@@ -232,7 +232,7 @@ impl Cluster {
             }
             Effect::Dial { dial, address: to } => {
                 let (id, broker) = self.ids().zip(&self.brokers).find(|(id, _)| address(*id).host == to.host).unwrap();
-                let listens = broker.node.broker().map(|_| broker.process);
+                let listens = broker.machine.node().broker().map(|_| broker.process);
                 let (connection, latency) = (ConnectionId(self.number()), self.span(&[1, 30]));
                 let Some(process) = listens else {
                     self.post(from, latency, Input::DialFailed { dial, why: "refused".to_owned() });

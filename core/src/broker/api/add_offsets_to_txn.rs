@@ -51,10 +51,10 @@ impl Transactions {
         };
         let answer = |error: Option<ErrorCode>| {
             let mut response = AddOffsetsToTxnResponse::default();
-            response.error_code = error.map_or(0, |error| of_old(ask.version, error).code());
+            response.error_code = error.map_or(0, ErrorCode::code);
             response
         };
-        match added {
+        match added.map_err(|error| of_old(ask.version, error)) {
             Ok(()) => self.after_commit(turn, ask, answer),
             Err(error) => {
                 ask.refuse(turn, error);

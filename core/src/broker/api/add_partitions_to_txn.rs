@@ -37,6 +37,7 @@ use crate::{
     coordinator::transaction::{Adding, Marked, NamedPartition},
     error::ErrorCode,
     ids::*,
+    time::Now,
     turn::Turn,
 };
 
@@ -61,14 +62,19 @@ impl Transactions {
         }
         let mut named = Named::with_repeats();
         let asked = request.transactions.iter().filter(|asked| named.takes(&asked.transactional_id));
-        let told = asked.map(|asked| self.add_partitions(turn, topics, ask, asked));
+        let told = asked.map(|asked| self.add_partitions(turn.now, topics, ask, asked));
         let told: Vec<AddPartitionsToTxnResult> = told.collect();
+        let rows = told.iter().flat_map(|result| &result.topic_results).flat_map(|topic| &topic.results_by_partition);
+        let mut errors = rows.filter_map(|row| ErrorCode::from_code(row.partition_error_code));
+        if let Some(error) = errors.find(|error| *error != ErrorCode::OperationNotAttempted) {
+            ask.refuse(turn, error);
+        }
         self.after_commit(turn, ask, |error| response(ask.version, told.clone(), error))
     }
 
     fn add_partitions(
         &mut self,
-        turn: &mut Turn<'_>,
+        now: Now,
         topics: &Topics,
         ask: Ask,
         asked: &AddPartitionsToTxnTransaction,
@@ -90,8 +96,7 @@ impl Transactions {
         let told = |told: &dyn Fn(&NamedPartition) -> Option<ErrorCode>| {
             result(asked, |partition| told(partition).map_or(0, |error| of_old(ask.version, error).code()))
         };
-        if let Some(error) = partitions().find_map(|partition| refused(&partition)) {
-            ask.refuse(turn, error);
+        if partitions().any(|partition| refused(&partition).is_some()) {
             return told(&|partition| refused(partition).or(Some(ErrorCode::OperationNotAttempted)));
         }
         let found = match id.is_empty() {
@@ -103,15 +108,11 @@ impl Transactions {
                 return told(&|partition| coordinator.verify_partition(&id, producer, partition).err());
             }
             Ok(coordinator) => coordinator,
-            Err(error) => {
-                ask.refuse(turn, error);
-                return told(&|_| Some(error));
-            }
+            Err(error) => return told(&|_| Some(error)),
         };
         let client_version = if ask.version >= BROKERS_FROM { 2 } else { 0 };
         let adding = Adding { request: ask.request, producer_id: producer.0, epoch: producer.1, client_version };
-        let error = coordinator.add_partitions(turn.now, &id, adding, partitions()).err();
-        error.into_iter().for_each(|error| _ = ask.refuse(turn, error));
+        let error = coordinator.add_partitions(now, &id, adding, partitions()).err();
         told(&|_| error)
     }
 }

@@ -60,9 +60,8 @@ impl Transactions {
                 response
             }),
             Err(error) => {
-                ask.refuse(turn, error);
                 let mut response = EndTxnResponse::default();
-                response.error_code = of_old(ask.version, error).code();
+                response.error_code = ask.refuse(turn, of_old(ask.version, error));
                 ask.reply(&response)
             }
         }

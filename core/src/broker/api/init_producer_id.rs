@@ -64,10 +64,7 @@ impl Transactions {
         match given {
             Ok((producer, epoch)) => {
                 turn.note(Event::ProducerIdGiven { request: ask.request, producer, epoch });
-                self.after_commit(turn, ask, |error| match error {
-                    None => given_id((producer, epoch)),
-                    Some(error) => failed(error.code()),
-                })
+                self.after_commit(turn, ask, answer((producer, epoch)))
             }
             Err(ErrorCode::ProducerFenced) if ask.version < FENCED_FROM => {
                 ask.reply(&failed(ask.refuse(turn, ErrorCode::InvalidProducerEpoch)))
@@ -102,13 +99,10 @@ impl Topics {
             return ask.reply(&failed(ask.refuse(turn, ErrorCode::CoordinatorLoadInProgress)));
         };
         turn.note(Event::ProducerIdGiven { request: ask.request, producer: producer_id, epoch: 0 });
-        let answer = |error: Option<ErrorCode>| match error {
-            None => given_id((producer_id, 0)),
-            Some(_) => failed(ErrorCode::CoordinatorLoadInProgress.code()),
-        };
+        let errors = (ErrorCode::CoordinatorLoadInProgress, ErrorCode::CoordinatorLoadInProgress);
         match self.wait_for_catalog(version) {
-            None => ask.reply(&answer(None)),
-            Some(version) => ask.after_commit(version, TIMEOUT_MS, answer),
+            None => ask.reply(&given_id((producer_id, 0))),
+            Some(version) => ask.after_commit_or(errors, version, TIMEOUT_MS, answer((producer_id, 0))),
         }
     }
 
@@ -124,6 +118,11 @@ fn check(request: &InitProducerIdRequest) -> Result<(), ErrorCode> {
         true => Err(ErrorCode::InvalidRequest),
         false => Ok(()),
     }
+}
+
+/// Of a request that has waited for its id to be stored.
+fn answer(given: (ProducerId, ProducerEpoch)) -> impl Fn(Option<ErrorCode>) -> InitProducerIdResponse {
+    move |error| error.map_or_else(|| given_id(given), |error| failed(error.code()))
 }
 
 fn given_id(given: (ProducerId, ProducerEpoch)) -> InitProducerIdResponse {

@@ -20,6 +20,13 @@ struct ParkedChange {
     answers: Box<CommitAnswers>,
 }
 
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum End {
+    Done,
+    Failed,
+    Late,
+}
+
 #[derive(Clone, Debug, Default)]
 pub(in crate::broker) struct CommitWaits {
     parked: Purgatory<(), ParkedChange>,
@@ -41,13 +48,13 @@ impl CommitWaits {
     /// Storage has the catalog up to `version`.
     pub fn on_committed(&mut self, turn: &mut Turn<'_>, version: u64) -> Released {
         let done = self.parked.take_where(|change| change.version <= version);
-        done.into_iter().map(|change| change.release(turn, false, |answers| answers.done)).collect()
+        done.into_iter().map(|change| change.release(turn, End::Done)).collect()
     }
 
     /// A commit failed, and with it everything queued.
     pub fn on_dir_failed(&mut self, turn: &mut Turn<'_>) -> Released {
         let all = self.parked.take_where(|_| true);
-        all.into_iter().map(|change| change.release(turn, false, |answers| answers.failed)).collect()
+        all.into_iter().map(|change| change.release(turn, End::Failed)).collect()
     }
 
     pub fn on_closed(&mut self, connection: ConnectionId) {
@@ -60,7 +67,7 @@ impl CommitWaits {
 
     pub fn expire(&mut self, turn: &mut Turn<'_>) -> Released {
         let due = self.parked.expire(turn.now.monotonic);
-        due.into_iter().map(|change| change.release(turn, true, |answers| answers.late)).collect()
+        due.into_iter().map(|change| change.release(turn, End::Late)).collect()
     }
 
     pub fn requests(&self) -> impl Iterator<Item = RequestId> {
@@ -73,13 +80,14 @@ impl CommitWaits {
 }
 
 impl ParkedChange {
-    fn release(
-        self,
-        turn: &mut Turn<'_>,
-        expired: bool,
-        answer: impl FnOnce(CommitAnswers) -> crate::effect::Frame,
-    ) -> (Ask, Handled) {
-        turn.note(Event::RequestReleased { request: self.ask.request, expired });
-        (self.ask, Handled::Reply(answer(*self.answers)))
+    fn release(self, turn: &mut Turn<'_>, end: End) -> (Ask, Handled) {
+        let Self { ask, answers, .. } = self;
+        turn.note(Event::RequestReleased { request: ask.request, expired: end == End::Late });
+        let handled = match end {
+            End::Done => Handled::Reply(answers.done),
+            End::Failed => answers.failed.tell(turn, ask),
+            End::Late => answers.late.tell(turn, ask),
+        };
+        (ask, handled)
     }
 }

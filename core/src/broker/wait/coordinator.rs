@@ -3,9 +3,8 @@
 
 use super::Released;
 use crate::{
-    broker::api::{Ask, CommitAnswers, Handled, join_group, sync_group},
+    broker::api::{Ask, CommitAnswers, FailedAnswer, Handled, join_group, sync_group},
     coordinator::{COMMIT_PATIENCE, Told},
-    effect::Frame,
     error::ErrorCode,
     ids::{ConnectionId, RequestId},
     sorted::SortedMap,
@@ -33,7 +32,7 @@ enum Awaited {
 pub(in crate::broker) struct DecisionAnswers {
     pub of_commit: Box<CommitAnswers>,
     /// No batch of that log holds them. A client that was sent to another coordinator would come again for ever.
-    pub too_large: Frame,
+    pub too_large: FailedAnswer,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -72,11 +71,11 @@ impl CoordinatorWaits {
         let Some(Parked { ask, awaited }) = self.parked.remove(&request) else { return Released::new() };
         turn.note(Event::RequestReleased { request, expired: false });
         let handled = match awaited {
-            Awaited::Commits { failure, answers, .. } => Handled::Reply(match failure {
-                None => answers.of_commit.done,
-                Some(ErrorCode::UnknownServerError) => answers.too_large,
-                Some(_) => answers.of_commit.failed,
-            }),
+            Awaited::Commits { failure, answers, .. } => match failure {
+                None => Handled::Reply(answers.of_commit.done),
+                Some(ErrorCode::UnknownServerError) => answers.too_large.tell(turn, ask),
+                Some(_) => answers.of_commit.failed.tell(turn, ask),
+            },
             Awaited::Members => answer(turn, ask, told),
         };
         vec![(ask, handled)]
@@ -90,7 +89,7 @@ impl CoordinatorWaits {
         for request in late {
             if let Some(Parked { ask, awaited: Awaited::Commits { answers, .. } }) = self.parked.remove(&request) {
                 turn.note(Event::RequestReleased { request, expired: true });
-                released.push((ask, Handled::Reply(answers.of_commit.late)));
+                released.push((ask, answers.of_commit.late.tell(turn, ask)));
             }
         }
         released

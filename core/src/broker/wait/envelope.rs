@@ -8,6 +8,7 @@ use crate::{
     error::ErrorCode,
     ids::{ConnectionId, RequestId},
     sorted::SortedMap,
+    turn::Turn,
     wire::limits::PLAIN_FRAME_BYTES_MAX,
 };
 
@@ -26,7 +27,7 @@ impl Envelopes {
     }
 
     /// What the peer is answered when `handled` became of what was in its envelope. Anything else is left as it is.
-    pub fn seal(&mut self, request: RequestId, handled: Handled) -> Handled {
+    pub fn seal(&mut self, turn: &mut Turn<'_>, request: RequestId, handled: Handled) -> Handled {
         let told = match handled {
             Handled::Reply(frame) if self.opened.contains_key(&request) => match frame.len() <= ANSWER_BYTES_MAX {
                 true => Ok(frame.to_bytes().slice(4..)),
@@ -37,15 +38,15 @@ impl Envelopes {
             other => return other,
         };
         match self.opened.remove(&request) {
-            Some(outer) => peer::seal(outer, told),
+            Some(outer) => peer::seal(turn, outer, told),
             None => unreachable!("it was there"),
         }
     }
 
     /// The answer of an envelope that this node does not take: it is not the controller (any more).
-    pub fn give_back(&mut self, request: RequestId) -> Option<(Ask, Handled)> {
+    pub fn give_back(&mut self, turn: &mut Turn<'_>, request: RequestId) -> Option<(Ask, Handled)> {
         let outer = self.opened.remove(&request)?;
-        Some((outer, peer::seal(outer, Err(ErrorCode::NotController))))
+        Some((outer, peer::seal(turn, outer, Err(ErrorCode::NotController))))
     }
 
     pub fn on_closed(&mut self, connection: ConnectionId) {

@@ -1,10 +1,15 @@
 //! Clients' requests that another node answers: the active controller (`ForwardingManager`). They wait for a controller to be
 //! known, for its answer, or for the next try after it did not answer or was the controller no more.
 
+mod errors;
+#[cfg(test)]
+mod tests;
+
 use std::time::Duration;
 
 use bytes::{BufMut, Bytes, BytesMut};
 
+use self::errors::first_error;
 use super::Released;
 use crate::{
     broker::{
@@ -98,7 +103,12 @@ impl ForwardWaits {
     pub fn on_told(&mut self, turn: &mut Turn<'_>, request: RequestId, told: Result<Bytes, Lost>) -> Released {
         let Some(row) = self.parked.get_mut(&request) else { return Released::new() };
         let handled = match told {
-            Ok(answer) if is_answer_to(&answer, row.request.ask) => Handled::Reply(framed(&answer).into()),
+            Ok(answer) if is_answer_to(&answer, row.request.ask) => {
+                if let Some(error) = first_error(&answer, row.request.ask) {
+                    row.request.ask.refuse(turn, error);
+                }
+                Handled::Reply(framed(&answer).into())
+            }
             // It was not taken as a request, or its answer is none: no answer can be told.
             Ok(_) | Err(Lost::Unreadable) => Handled::Close(CloseReason::NoController),
             Err(Lost::Refused(error)) if error != ErrorCode::NotController => {
@@ -157,6 +167,3 @@ fn framed(answer: &Bytes) -> Bytes {
     frame.put_slice(answer);
     frame.freeze()
 }
-
-#[cfg(test)]
-mod tests;

@@ -1,6 +1,7 @@
 //! Clients' requests on their way to the controller, and its answers on their way back.
 
 use super::*;
+use crate::broker::tests::TestBroker;
 
 fn create_topics(version: i16, correlation: i32) -> Bytes {
     let mut request = kafka_wire::CreateTopicsRequest::default();
@@ -36,7 +37,10 @@ fn a_clients_request_travels_in_an_envelope_and_its_answer_back() {
         assert!(letter.frame.ends_with(&request.body));
         let errand = Errand::Forward(RequestId(9), letter);
         for told in [Ok(Bytes::from_static(b"an answer")), Err(ErrorCode::NotController)] {
-            let Handled::Reply(frame) = seal(outer, told.clone()) else { panic!("no answer") };
+            let Handled::Reply(frame) = TestBroker::new().turn_with_waits(|_, _, turn| seal(turn, outer, told.clone()))
+            else {
+                panic!("no answer")
+            };
             let (_, body) = errand.split(frame.to_bytes().slice(4..)).unwrap();
             assert_eq!(errand.read(body), told.map(Answered::Forwarded).map_err(Lost::Refused));
         }
@@ -83,7 +87,10 @@ fn an_answer_that_no_peer_would_read_is_an_error_of_its_envelope() {
     let mut envelopes = crate::broker::wait::envelope::Envelopes::default();
     envelopes.on_opened(outer);
     let answer = Handled::Reply(Bytes::from(vec![0; 16 << 20]).into());
-    let Handled::Reply(frame) = envelopes.seal(outer.request, answer) else { panic!("no answer") };
+    let mut broker = TestBroker::new();
+    let sealed = broker.turn_with_waits(|_, _, turn| envelopes.seal(turn, outer.request, answer));
+    let Handled::Reply(frame) = sealed else { panic!("no answer") };
+    assert_eq!(broker.refused(), [ErrorCode::MessageTooLarge]);
     let (_, body) = errand.split(frame.to_bytes().slice(4..)).unwrap();
     assert_eq!(errand.read(body).err(), Some(Lost::Refused(ErrorCode::MessageTooLarge)));
 }

@@ -13,7 +13,8 @@ use bytes::Bytes;
 use ottla_core::{effect::Address, ids::BrokerId};
 use ottla_tests::{
     apache::CONFIGS,
-    host::{Host, Membership, Options},
+    audit::Audited,
+    host::{Host, Membership, Options, node_options},
 };
 
 use super::{Ask, Outcome, Side, show};
@@ -72,9 +73,11 @@ static CLUSTER: LazyLock<SocketAddr> = LazyLock::new(|| {
     start(Options { membership: Some(membership), ..Options::default() })
 });
 
-/// Told as Apache Kafka is. It ends with the tests.
+/// Told as Apache Kafka is. It ends with the tests. They ask for nearly every refusal there is, so it is audited (P6).
 fn start(options: Options) -> SocketAddr {
-    let host = Host::start(Options { configs: CONFIGS.map(owned).to_vec(), ..options }).expect("it starts");
+    let options = Options { configs: CONFIGS.map(owned).to_vec(), ..options };
+    let host = Host::start_machine(options, Box::new(|_, _| {}), |seed| Audited::new(node_options(seed)));
+    let host = host.expect("it starts");
     let address = host.address();
     std::mem::forget(host);
     address
