@@ -1,7 +1,7 @@
 /** What the near end of an engine does with the other Workers that the engine asks for. */
 
 import { runInNewContext } from 'node:vm';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { BrokerWorkers } from '../../src/internal/broker-workers.js';
 import { RawConnection } from '../../src/internal/connection.js';
 import { Engine } from '../../src/internal/engine.js';
@@ -24,6 +24,33 @@ test('an engine beside its page is told that there is no Worker for it', async (
   new Engine(near, () => {});
   say({ launch: 7 });
   await expect.poll(() => sent).toEqual([{ launched: 7 }]);
+});
+
+/** Asks for an engine in a Worker that says nothing by itself. No time passes but what a test lets pass. */
+function starting() {
+  const worker = Object.assign(new EventTarget(), { terminate: vi.fn() });
+  vi.useFakeTimers();
+  vi.stubGlobal('Worker', function () {
+    return worker;
+  });
+  onTestFinished(() => void vi.useRealTimers().unstubAllGlobals());
+  return { worker, engine: Engine.inWorker('worker.js', 'some') };
+}
+
+test('a Worker that never says hello is ended', async () => {
+  const { worker, engine } = starting();
+  await vi.advanceTimersByTimeAsync(10_000);
+  expect(await engine).toBeUndefined();
+  expect(worker.terminate).toHaveBeenCalledOnce();
+});
+
+test('a Worker is not given up because its browser stood still', async () => {
+  const { worker, engine } = starting();
+  // Nothing runs between these timers.
+  vi.advanceTimersByTime(60_000);
+  await vi.advanceTimersByTimeAsync(0);
+  worker.dispatchEvent(new MessageEvent('message', { data: { hello: true } }));
+  expect(await engine).toBeInstanceOf(Engine);
 });
 
 test('a cluster without Workers runs where it is', async () => {
