@@ -11,6 +11,14 @@ use crate::run;
 /// # Errors
 /// One line: the tree cannot be copied, or cargo does not start.
 pub fn broken(all: &[Mutant]) -> Result<Vec<String>, String> {
+    broken_in(all, fresh_tree, first_error)
+}
+
+fn broken_in(
+    all: &[Mutant],
+    fresh_tree: impl Fn() -> Result<Tree, String>,
+    first_error: impl Fn(&Tree) -> Result<Option<String>, String>,
+) -> Result<Vec<String>, String> {
     // The first round is of none: a core that does not compile would be blamed on each mutant in turn.
     let (mut rounds, mut broken) = (vec![Vec::from_iter(all), Vec::new()], Vec::new());
     while let Some(round) = rounds.pop() {
@@ -43,4 +51,45 @@ fn first_error(tree: &Tree) -> Result<Option<String>, String> {
     let told = String::from_utf8_lossy(&output.stderr);
     let error = told.lines().find(|line| line.starts_with("error") || line.contains(": error"));
     Ok((!output.status.success()).then(|| error.map_or_else(|| output.status.to_string(), str::to_owned)))
+}
+
+#[cfg(test)]
+mod tests {
+    use std::fs;
+
+    use super::{super::patch, *};
+
+    /// Each mutant is a name, a line of the core and what becomes of it. The core does not compile with a line `wrong`.
+    fn broken_of(core: &str, mutants: &[[&str; 3]]) -> Result<Vec<String>, String> {
+        let [root, copies] = [(); 2].map(|()| tempfile::tempdir().unwrap());
+        fs::create_dir(root.path().join("core")).unwrap();
+        fs::write(root.path().join("core/lib.rs"), core).unwrap();
+        for [name, before, after] in mutants {
+            let diff = format!("--- a/core/lib.rs\n+++ b/core/lib.rs\n@@\n-{before}\n+{after}\n");
+            fs::write(root.path().join(format!("{name}.patch")), format!("A bug.\n\nKilled by: S1\n\n{diff}")).unwrap();
+        }
+        let compile = |tree: &Tree| {
+            let core = fs::read_to_string(tree.path().join("core/lib.rs")).unwrap();
+            Ok(core.contains("wrong").then(|| "an error".to_owned()))
+        };
+        broken_in(&patch::all(root.path()).unwrap(), || Tree::fresh(root.path(), copies.path()), compile)
+    }
+
+    #[test]
+    fn the_one_that_does_not_compile_is_named_though_another_has_its_line_first() {
+        let mutants = [["A", "one", "1"], ["B", "one", "wrong"], ["C", "two", "2"], ["D", "two", "II"]];
+        assert_eq!(broken_of("one\ntwo\n", &mutants), Ok(vec!["B: an error".to_owned()]));
+    }
+
+    #[test]
+    fn one_whose_line_is_gone_is_named() {
+        let broken = broken_of("one\n", &[["A", "one", "1"], ["B", "two", "2"]]).unwrap();
+        assert!(matches!(&broken[..], [only] if only.starts_with("B: ")), "{broken:?}");
+    }
+
+    #[test]
+    fn no_mutant_is_blamed_for_the_core() {
+        let why = broken_of("one\nwrong\n", &[["A", "one", "1"]]).unwrap_err();
+        assert_eq!(why, "the core does not compile as it is: an error");
+    }
 }
