@@ -60,6 +60,10 @@ pub(in crate::coordinator) fn remove(
     members.iter().for_each(|member| draft.remove_member(member));
     let hash = Subscribed::of(&draft.group, topics).hash();
     draft.raise_epoch(hash);
+    // G4: many take several batches, and a log may lose the last. Those that went before must have raised the epoch.
+    if members.len() > 1 {
+        draft.records.rotate_right(1);
+    }
     if draft.group.members.is_empty() {
         draft.set_assignment_epoch();
     }

@@ -106,6 +106,24 @@ impl Stage {
     }
 }
 
+/// G4, where the next coordinator's log has only the first batches of a dismissal.
+#[test]
+fn whatever_part_of_a_dismissal_is_kept_those_who_stay_get_all_partitions() {
+    let settle = |stage: &mut Stage, clients: usize| {
+        (0..5).for_each(|_| (0..clients).for_each(|index| stage.beat_or_rejoin(index, false)));
+        stage.clients[..clients].iter().map(|client| client.owned.len()).sum::<usize>()
+    };
+    for kept in 0..=7 {
+        let mut stage = Stage::new(4);
+        assert_eq!(settle(&mut stage, 4), 11);
+        let records = remove((&stage.id, &stage.group), &["m2".into(), "m3".into()], &stage.topics);
+        assert_eq!(records.len(), 7);
+        stage.decide(&records[..kept]);
+        [2, 3].into_iter().for_each(|index| stage.expire(index));
+        assert_eq!(settle(&mut stage, 2), 11, "with {kept} of its records");
+    }
+}
+
 proptest! {
     // G1, G2, G3 and G4 after every heartbeat, L7 at the end.
     #[test]
