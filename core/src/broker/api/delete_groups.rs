@@ -8,7 +8,8 @@
 //! - 2 flexible · 3 error messages
 //!
 //! Differs from Kafka
-//! - Nothing a client can see.
+//! - Where deletions cannot be written down, a group that is not there is told so all the same; Kafka tells it the error of the
+//!   others.
 
 use std::sync::Arc;
 

@@ -21,6 +21,8 @@
 //!   though the request has failed; Kafka writes nothing then.
 //! - One coordinator keeps 10,000 transactional ids. For the next, the one that is idle for longest expires early; where all are in a
 //!   transaction it is POLICY_VIOLATION.
+//! - Where the abort of an open transaction fits in no batch of the coordinator's log it is CONCURRENT_TRANSACTIONS; Kafka says
+//!   UNKNOWN_SERVER_ERROR.
 
 use std::sync::Arc;
 

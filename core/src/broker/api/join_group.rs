@@ -27,6 +27,7 @@
 //! - An id that nobody knows leaves an empty consumer group as it is; Kafka forgets the group.
 //! - What a group waited for ends when it changes its kind or is empty. In Kafka an old time-out may remove a member later, and a
 //!   first rebalance may wait once more for a newcomer that is long gone.
+//! - The first member of a group joins though the coordinator's log takes no record; Kafka says UNKNOWN_SERVER_ERROR.
 
 use std::sync::Arc;
 

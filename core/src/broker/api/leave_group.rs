@@ -8,7 +8,8 @@
 //! - 3 several members, each with its own error · 4 flexible · 5 reason
 //!
 //! Differs from Kafka
-//! - Nothing a client can see.
+//! - The last member of a classic group is answered before the empty group is written down. Kafka waits for that, and tells it if
+//!   that fails.
 
 use std::sync::Arc;
 

@@ -15,6 +15,9 @@
 //!   one batch.
 //! - What a group's id has beyond 256 bytes counts once for each of its offsets towards the 64 MiB of this broker's members;
 //!   beyond them it is INVALID_COMMIT_OFFSET_SIZE.
+//! - A first commit that the coordinator's log refuses leaves an empty group until offsets next expire; in Kafka none is left.
+//! - A coordinator's own records are not held to `message.timestamp.before.max.ms`; under a bound of 0 Kafka's can be
+//!   INVALID_TIMESTAMP.
 
 use std::{sync::Arc, time::Duration};
 
