@@ -18,18 +18,32 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
   });
   afterEach(() => expect(tab.errors).toEqual([]));
 
-  /** An ApiVersions of version 0, which no client of the page sends. */
-  const greet = (broker?: number) =>
+  const ask = (request: number[], broker?: number) =>
     tab.look(`const connection = await ottla.cluster.connect(${broker});
-      connection.send(Uint8Array.of(0, 0, 0, 10, 0, 18, 0, 0, 0, 0, 0, 1, 0, 0));
+      connection.send(Uint8Array.of(0, 0, 0, ${request.length}, ${request.join()}));
       await connection[Symbol.asyncIterator]().next();
       connection.close();
       // More than the clocks of two Workers differ by.
       await new Promise(later => setTimeout(later, 50));`);
+  /** An ApiVersions of version 0, which no client of the page sends. */
+  const greet = (broker?: number) => ask([0, 18, 0, 0, 0, 0, 0, 1, 0, 0], broker);
 
   test('one with acks=0 is done though it is never answered', async () => {
     await tab.look(`await ottla.cluster.produce({ topic: 't', partition: 0, acks: 0, records: [{ value: 'a' }] })`);
     await tab.has('.requests td', 'no answer');
+  });
+
+  // P6.
+  test('one that the controller refuses is refused at the broker that was asked, too', async () => {
+    const header = [0, 19, 0, 2, 0, 0, 0, 1, 0, 0];
+    const topic = [0, 1, 't'.charCodeAt(0), 0, 0, 0, 1, 0, 1, 0, 0, 0, 0, 0, 0, 0, 0];
+    const createTopics = [...header, 0, 0, 0, 1, ...topic, 0, 0, 0x75, 0x30, 0];
+    const outcomes = `[...root.querySelectorAll('.requests tbody tr')]
+      .filter(row => row.textContent.includes('CreateTopics v2')).map(row => row.cells[1].textContent.trim())`;
+    for (const broker of [1, 2, 3]) await ask(createTopics, broker);
+    await tab.until('three answers', `return ${outcomes}.filter(outcome => /[✓✕]/.test(outcome)).length === 3`);
+    expect(await tab.look(`return ${outcomes}`)).toEqual(Array(3).fill('✕ TOPIC_ALREADY_EXISTS'));
+    await tab.screenshot('requests-refused');
   });
 
   test('who comes late to the metrics does not have followers counted as consumers', async () => {
