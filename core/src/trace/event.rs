@@ -57,7 +57,7 @@ events! {
     ResponseSent { request: RequestId, bytes: u32 }
     /// The request is done, and wants no answer: acks=0.
     ResponseOmitted { request: RequestId }
-    /// Its answer carries this error, at the top or for one of its parts, and may carry others (P6).
+    /// It is refused, as a whole or in one of its parts. Of the errors that are traced so, its answer carries one at least (P6).
     RequestRefused { request: RequestId, error: ErrorCode }
     BatchAppended { request: RequestId, topic: TopicId, partition: i32, offset: i64, records: u32, bytes: u32 }
     /// An idempotent producer sent what it had sent before: the first offset is answered again.
