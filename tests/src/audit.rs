@@ -11,7 +11,7 @@ use ottla_core::{
     machine::Machine,
     node::{Node, NodeOptions},
     time::{Instant, Now},
-    trace::{Event, Traced},
+    trace::Event,
     wire::Api,
 };
 
@@ -22,12 +22,9 @@ const EVENTS_KEPT: u32 = 1 << 18;
 #[derive(Clone, Debug)]
 pub struct Audited {
     node: Node,
-    waiting: Waiting,
+    /// Requests of each connection, in the order in which they are answered.
+    waiting: BTreeMap<ConnectionId, VecDeque<Asked>>,
 }
-
-/// Requests of each connection, in the order in which they are answered.
-#[derive(Clone, Debug, Default)]
-struct Waiting(BTreeMap<ConnectionId, VecDeque<Asked>>);
 
 #[derive(Clone, Debug)]
 struct Asked {
@@ -39,7 +36,7 @@ struct Asked {
 
 impl Audited {
     pub fn new(options: NodeOptions) -> Self {
-        Self { node: Node::new(NodeOptions { trace_kept: EVENTS_KEPT, ..options }), waiting: Waiting::default() }
+        Self { node: Node::new(NodeOptions { trace_kept: EVENTS_KEPT, ..options }), waiting: BTreeMap::new() }
     }
 
     pub fn node(&self) -> &Node {
@@ -54,44 +51,37 @@ impl Machine for Audited {
     fn handle(&mut self, now: Now, input: Input<NodeCall>, effects: &mut Vec<Effect<NodeAnswer>>) {
         let (first_event, first_effect) = (self.node.trace().next(), effects.len());
         self.node.handle(now, input, effects);
-        self.waiting.look(self.node.trace().since(first_event), &effects[first_effect..]);
-    }
-
-    fn next_deadline(&self) -> Option<Instant> {
-        self.node.next_deadline()
-    }
-}
-
-impl Waiting {
-    /// What one turn has traced, and what it has done.
-    fn look<'a>(&mut self, events: impl Iterator<Item = &'a Traced>, effects: &[Effect<NodeAnswer>]) {
         let mut closed = Vec::new();
-        for traced in events {
+        for traced in self.node.trace().since(first_event) {
             match traced.event {
                 Event::RequestReceived { request, connection, api_key: key, api_version: version, .. } => {
                     let asked = Asked { request, key, version, traced: BTreeSet::new() };
-                    self.0.entry(connection).or_default().push_back(asked);
+                    self.waiting.entry(connection).or_default().push_back(asked);
                 }
                 Event::RequestRefused { request, error } => {
-                    if let Some(asked) = self.0.values_mut().flatten().find(|asked| asked.request == request) {
+                    if let Some(asked) = self.waiting.values_mut().flatten().find(|asked| asked.request == request) {
                         asked.traced.insert(error.code());
                     }
                 }
                 Event::ResponseOmitted { request } => {
-                    self.0.values_mut().for_each(|waiting| waiting.retain(|asked| asked.request != request));
+                    self.waiting.values_mut().for_each(|waiting| waiting.retain(|asked| asked.request != request));
                 }
                 Event::ConnectionClosed { connection, .. } => closed.push(connection),
                 _ => {}
             }
         }
-        for effect in effects {
+        for effect in &effects[first_effect..] {
             if let Effect::Write { connection, frame } = effect
-                && let Some(asked) = self.0.get_mut(connection).and_then(VecDeque::pop_front)
+                && let Some(asked) = self.waiting.get_mut(connection).and_then(VecDeque::pop_front)
             {
                 asked.check(frame);
             }
         }
-        closed.iter().for_each(|connection| _ = self.0.remove(connection));
+        closed.iter().for_each(|connection| _ = self.waiting.remove(connection));
+    }
+
+    fn next_deadline(&self) -> Option<Instant> {
+        self.node.next_deadline()
     }
 }
 

@@ -13,44 +13,42 @@ use crate::{
 
 /// `answer`: header and body. `None` also where it cannot be read.
 pub(super) fn first_error(answer: &Bytes, ask: Ask) -> Option<ErrorCode> {
-    fn read<M: KafkaDecode>(answer: &Bytes, ask: Ask) -> Option<M> {
-        let (_, body) = message::split_response(answer, ask.api, ask.version).ok()?;
-        message::decode(body, ask.version).ok()
-    }
+    let (_, body) = message::split_response(answer, ask.api, ask.version).ok()?;
     match ask.api {
-        Api::CreateTopics => of(read::<CreateTopicsResponse>(answer, ask)?.topics.iter().map(|it| it.error_code)),
-        Api::DeleteTopics => of(read::<DeleteTopicsResponse>(answer, ask)?.responses.iter().map(|it| it.error_code)),
+        Api::CreateTopics => of(read::<CreateTopicsResponse>(body, ask)?.topics.iter().map(|it| it.error_code)),
+        Api::DeleteTopics => of(read::<DeleteTopicsResponse>(body, ask)?.responses.iter().map(|it| it.error_code)),
         Api::CreatePartitions => {
-            of(read::<CreatePartitionsResponse>(answer, ask)?.results.iter().map(|it| it.error_code))
+            of(read::<CreatePartitionsResponse>(body, ask)?.results.iter().map(|it| it.error_code))
         }
-        Api::AlterConfigs => of(read::<AlterConfigsResponse>(answer, ask)?.responses.iter().map(|it| it.error_code)),
+        Api::AlterConfigs => of(read::<AlterConfigsResponse>(body, ask)?.responses.iter().map(|it| it.error_code)),
         Api::IncrementalAlterConfigs => {
-            of(read::<IncrementalAlterConfigsResponse>(answer, ask)?.responses.iter().map(|it| it.error_code))
+            of(read::<IncrementalAlterConfigsResponse>(body, ask)?.responses.iter().map(|it| it.error_code))
         }
         Api::AlterClientQuotas => {
-            of(read::<AlterClientQuotasResponse>(answer, ask)?.entries.iter().map(|it| it.error_code))
+            of(read::<AlterClientQuotasResponse>(body, ask)?.entries.iter().map(|it| it.error_code))
         }
         Api::ElectLeaders => {
-            let told: ElectLeadersResponse = read(answer, ask)?;
+            let told: ElectLeadersResponse = read(body, ask)?;
             let rows = told.replica_election_results.iter().flat_map(|topic| &topic.partition_result);
             ErrorCode::from_code(told.error_code).or(of(rows.map(|it| it.error_code)))
         }
         Api::AlterPartitionReassignments => {
-            let told: AlterPartitionReassignmentsResponse = read(answer, ask)?;
+            let told: AlterPartitionReassignmentsResponse = read(body, ask)?;
             let rows = told.responses.iter().flat_map(|topic| &topic.partitions);
             ErrorCode::from_code(told.error_code).or(of(rows.map(|it| it.error_code)))
         }
         Api::DescribeQuorum => {
-            let told: DescribeQuorumResponse = read(answer, ask)?;
+            let told: DescribeQuorumResponse = read(body, ask)?;
             let rows = told.topics.iter().flat_map(|topic| &topic.partitions);
             ErrorCode::from_code(told.error_code).or(of(rows.map(|it| it.error_code)))
         }
         // All others have one error for the whole, behind their throttle time.
-        _ => {
-            let (_, body) = message::split_response(answer, ask.api, ask.version).ok()?;
-            ErrorCode::from_code(i16::from_be_bytes(*body.get(4..)?.first_chunk()?))
-        }
+        _ => ErrorCode::from_code(i16::from_be_bytes(*body.get(4..)?.first_chunk()?)),
     }
+}
+
+fn read<M: KafkaDecode>(body: Bytes, ask: Ask) -> Option<M> {
+    message::decode(body, ask.version).ok()
 }
 
 fn of(mut codes: impl Iterator<Item = i16>) -> Option<ErrorCode> {
