@@ -60,7 +60,7 @@ pub(in crate::coordinator) fn remove(
     members.iter().for_each(|member| draft.remove_member(member));
     let hash = Subscribed::of(&draft.group, topics).hash();
     draft.raise_epoch(hash);
-    // G4: many take several batches, and a log may lose the last. Those that went before must have raised the epoch.
+    // G4: many take several batches, and a log may lose the last, so the epoch's record goes first. For one it is last, as in Kafka.
     if members.len() > 1 {
         draft.records.rotate_right(1);
     }
