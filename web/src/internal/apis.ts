@@ -1,4 +1,4 @@
-/** The names of the APIs a broker here serves, by Kafka's keys. Names stay in English in every language. */
+/** The names of the APIs of `core/src/wire/api.rs`, by Kafka's keys. Names stay in English in every language. */
 const APIS: Record<number, string> = {
   0: 'Produce',
   1: 'Fetch',
@@ -19,6 +19,11 @@ const APIS: Record<number, string> = {
   21: 'DeleteRecords',
   22: 'InitProducerId',
   23: 'OffsetForLeaderEpoch',
+  24: 'AddPartitionsToTxn',
+  25: 'AddOffsetsToTxn',
+  26: 'EndTxn',
+  27: 'WriteTxnMarkers',
+  28: 'TxnOffsetCommit',
   29: 'DescribeAcls',
   30: 'CreateAcls',
   31: 'DeleteAcls',
@@ -36,18 +41,32 @@ const APIS: Record<number, string> = {
   48: 'DescribeClientQuotas',
   49: 'AlterClientQuotas',
   50: 'DescribeUserScramCredentials',
+  52: 'Vote',
+  53: 'BeginQuorumEpoch',
+  54: 'EndQuorumEpoch',
   55: 'DescribeQuorum',
+  56: 'AlterPartition',
   57: 'UpdateFeatures',
+  58: 'Envelope',
+  59: 'FetchSnapshot',
   60: 'DescribeCluster',
+  61: 'DescribeProducers',
+  62: 'BrokerRegistration',
+  63: 'BrokerHeartbeat',
   64: 'UnregisterBroker',
+  65: 'DescribeTransactions',
+  66: 'ListTransactions',
+  67: 'AllocateProducerIds',
   68: 'ConsumerGroupHeartbeat',
   69: 'ConsumerGroupDescribe',
   74: 'ListConfigResources',
   75: 'DescribeTopicPartitions',
   80: 'AddRaftVoter',
   81: 'RemoveRaftVoter',
+  82: 'UpdateRaftVoter',
 };
 
+/** A frame may ask for any key. */
 export function apiName(key: number): string {
   return APIS[key] ?? `API ${key}`;
 }

@@ -48,7 +48,7 @@ export interface Request {
 export interface Model {
   /** Newest last. Ended ones are kept up to `REQUESTS_KEPT`, open ones always. */
   requests: ReadonlyMap<number, Request>;
-  /** How many ever entered each stage; for the acceptor, connections. */
+  /** How many requests ever entered each stage, each once; for the acceptor, connections. */
   passed: Readonly<Record<Stage, number>>;
   connections: ReadonlySet<number>;
   /** Connections and open requests of other brokers, and how many requests there were. */
@@ -285,8 +285,9 @@ function change(draft: Draft, event: TraceEvent, edit: (request: Request) => Par
 }
 
 function enter(draft: Draft, event: TraceEvent, stage: Stage, also: Partial<Request> = {}): void {
-  draft.passed[stage]++;
   change(draft, event, request => {
+    // One that has waited is at its handler for the second time.
+    if (!request.path.some(been => been.stage === stage)) draft.passed[stage]++;
     // A produce appends a batch per partition: one visit to the log.
     if (request.path.at(-1)?.stage === stage) return also;
     return { path: [...request.path, { stage, at: event.at }], ...also };

@@ -46,6 +46,20 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
     await tab.screenshot('requests-refused');
   });
 
+  test('one of a transaction has its name, and an error that passes is said to', async () => {
+    // An EndTxn of version 0 for the id "w", which has no coordinator yet.
+    await ask([0, 26, 0, 0, 0, 0, 0, 1, 0, 0, 0, 1, 'w'.charCodeAt(0), ...Array<number>(10).fill(0), 1]);
+    const row = `[...root.querySelectorAll('.requests tbody tr')].find(row => row.textContent.includes('EndTxn v0'))`;
+    const outcome = await tab.until<string>(
+      'its answer',
+      `return ${row}.querySelector('.outcome:has(code)').innerText`,
+    );
+    expect(outcome.trim()).toBe('✕ NOT_COORDINATOR\nmay be asked again');
+    const hidden = `const { scrollWidth, clientWidth } = root.querySelector('.requests .scroll'); return scrollWidth - clientWidth`;
+    expect(await tab.look(hidden)).toBe(0);
+    await tab.screenshot('requests-retriable');
+  });
+
   test('who comes late to the metrics does not have followers counted as consumers', async () => {
     const now = (metric: string) =>
       `[...root.querySelectorAll('[aria-labelledby="metric-${metric}"] .metric-now strong')].map(e => Number(e.textContent))`;

@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, test } from 'vitest';
+import { apiName } from '../../src/internal/apis.js';
 import { eventWords, FLAGS } from '../../src/internal/event-words.js';
 import { en } from '../../src/internal/locale/en.js';
 import { codesEn } from '../../src/internal/locale/lab/codes.en.js';
@@ -12,6 +13,7 @@ import { KINDS } from '../../src/internal/lab/kinds.js';
 import { configsEn } from '../../src/internal/locale/configs/en.js';
 import sourcesZhHans from '../../src/internal/locale/fidelity/sources.zh-Hans.json';
 import { FACTS } from '../../src/internal/screen/fidelity/facts.js';
+import { RETRIABLE } from '../../src/internal/screen/request-path/refusal.js';
 import {
   addWords,
   preferredLanguage,
@@ -255,6 +257,17 @@ describe('what the core says', () => {
     const reasons = [...source.matchAll(/(?:= |=> )"([a-z0-9-]+)"/g)].map(match => match[1]!);
     expect(reasons.length).toBeGreaterThan(15);
     expect(reasons.filter(reason => textIfKnown(`why.${reason}`) === undefined)).toEqual([]);
+  });
+
+  test('every API has its name', () => {
+    const rows = [...readFileSync(join(CORE, 'wire/api.rs'), 'utf8').matchAll(/^ {4}(\w+) = (\d+), /gm)];
+    expect(rows.length).toBeGreaterThan(50);
+    expect(rows.map(([, , key]) => apiName(Number(key)))).toEqual(rows.map(([, name]) => name));
+  });
+
+  test('errors are called retriable that are', () => {
+    const rows = readFileSync(join(CORE, 'error.rs'), 'utf8').matchAll(/"(\w+)", retriable;/g);
+    expect(RETRIABLE).toEqual([...rows].map(([, name]) => name));
   });
 
   test('every error that has a sentence is one of Kafka’s', () => {

@@ -70,7 +70,7 @@ describe('a produce', () => {
     });
     // Its connection stays.
     expect(Object.entries(occupancy(model)).filter(([, count]) => count > 0)).toEqual([['acceptor', 1]]);
-    expect(model.passed).toMatchObject({ processor: 1, log: 2, purgatory: 1, handler: 2, sender: 1 });
+    expect(model.passed).toMatchObject({ processor: 1, log: 1, purgatory: 1, handler: 1, sender: 1 });
   });
 
   test('is the same folded in one go or event by event', () => {

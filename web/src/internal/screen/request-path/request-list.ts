@@ -13,6 +13,7 @@ import { causeList } from '../cluster/why-panel.js';
 import type { Refuge } from '../focus.js';
 import { rolling } from '../rolling.js';
 import { Screen } from '../screen.js';
+import { refusal } from './refusal.js';
 import { topicOf, waitingOf } from './waiting.js';
 import { segments } from '../radios.js';
 
@@ -95,7 +96,7 @@ export class RequestList extends Screen {
     const at = request.sent === undefined ? request.path.at(-1)?.stage : undefined;
     return html`<tr>
       <th scope="row"><code>${apiName(request.apiKey)}</code> <span class="quiet-words">v${request.apiVersion}${this.#whose(' · ', request.broker)}</span> ${this.#whyButton(request)}</th>
-      <td>${outcome(request)}</td>
+      <td class="outcome">${outcome(request)}</td>
       <td class="figure">${request.sent === undefined ? '' : duration(request.sent - request.received, clockStep())}</td>
       ${TIMED.map(stage => {
         const time = times[stage];
@@ -174,7 +175,7 @@ function whyTitle({ apiKey, broker }: Request): string {
 }
 
 function outcome(request: Request): TemplateResult | string {
-  if (request.refused !== undefined) return html`<span class="bad">✕ <code>${request.refused}</code></span>`;
+  if (request.refused !== undefined) return refusal(request.refused);
   if (request.sent === undefined)
     return request.waitsFor === undefined
       ? text('requests.open')
