@@ -1,5 +1,6 @@
 import type { Batch, StoredRecord } from '../public/types.js';
 
+const TRANSACTIONAL = 0x10;
 const CONTROL = 0x20;
 /** The type in a marker's key (`ControlRecordType`). */
 const COMMIT = 1;
@@ -13,4 +14,8 @@ export function markerOf(
 ): Marker | undefined {
   if ((attributes & CONTROL) === 0) return undefined;
   return key?.[3] === COMMIT ? 'commit' : 'abort';
+}
+
+export function isTransactional({ attributes }: Pick<Batch, 'attributes'>): boolean {
+  return (attributes & TRANSACTIONAL) !== 0;
 }

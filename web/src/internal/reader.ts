@@ -27,7 +27,7 @@ export interface Reading {
   partitions: number[];
   signal: AbortSignal;
   /** Only these records; all of them if it is missing. */
-  isWanted?: (record: StoredRecord) => boolean;
+  isWanted?: (read: ReadRecord) => boolean;
 }
 
 /** Records in one read, and at most in the table. */
@@ -251,16 +251,22 @@ async function fetchFrom(
       .map((record, index) => ({ partition, batch, index, record }))
       .filter(({ record }) => record.offset >= offset && (before === undefined || record.offset < before)),
   );
-  const records = all.filter(({ record }) => isWanted(record));
+  const records = all.filter(read => isWanted(read));
   return { records, count: all.length, next: last.lastOffset + 1n, highWatermark };
 }
 
-/** Whether a record has the text in its key, its value or a header, in capitals or not. */
-export function containing(text: string): (record: StoredRecord) => boolean {
+/** Whether a record has the text in its key, its value, a header or the words that are shown for it, in capitals or not. */
+export function containing(
+  text: string,
+  wordsFor?: (read: ReadRecord) => string | undefined,
+): (read: ReadRecord) => boolean {
   const wanted = text.toLowerCase();
   const decoder = new TextDecoder();
   const has = (content: Uint8Array | string | null) =>
     content !== null &&
     (typeof content === 'string' ? content : decoder.decode(content)).toLowerCase().includes(wanted);
-  return ({ key, value, headers }) => has(key) || has(value) || headers.some(([name, of]) => has(name) || has(of));
+  return read => {
+    const { key, value, headers } = read.record;
+    return has(key) || has(value) || headers.flat().some(has) || has(wordsFor?.(read) ?? null);
+  };
 }

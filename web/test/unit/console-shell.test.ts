@@ -3,6 +3,7 @@ import { Shell } from '../../src/internal/console/shell.js';
 import type { Received } from '../../src/public/client/consumer.js';
 import type { Message } from '../../src/public/client/producer.js';
 import type { RunningCluster } from '../../src/internal/cluster.js';
+import { LOGS } from '../console/written.js';
 import { FakeCluster } from '../fake.js';
 
 const bytes = (text: string) => new TextEncoder().encode(text);
@@ -60,6 +61,44 @@ function shell(records: Received[] = []) {
   const said = (kind: string) => opened.said.entries.filter(entry => entry.kind === kind).map(({ text }) => text);
   return { shell: opened, said, sent, producer };
 }
+
+describe('records of coordinators', () => {
+  const received = ({ topic, records }: (typeof LOGS)[number]) =>
+    records.map(({ key, value }, at): Received => ({
+      topic,
+      partition: 0,
+      message: { offset: BigInt(at), timestamp: new Date(), key, value, headers: [] },
+    }));
+  const read = 'kafka-console-consumer --topic t --partition 0 --max-messages 2 --formatter';
+  const OF_OFFSETS = 'org.apache.kafka.tools.consumer.OffsetsMessageFormatter';
+
+  test.each(LOGS.flatMap(log => log.printed.map(([line, printed]) => [line, printed, log] as const)))(
+    'are printed as by Apache Kafka 4.4: %s',
+    async (line, printed, log) => {
+      const { shell: opened, said } = shell(received(log));
+      await opened.enter(line);
+      expect(said('record').join('')).toBe(printed);
+      expect(said('record').length).toBeGreaterThan(3);
+    },
+  );
+
+  test('that cannot be read end it, unless they are to be skipped', async () => {
+    const whole = received(LOGS[0]!).find(({ message }) => message.key![1] === 1)!;
+    const records = [{ ...whole, message: { ...whole.message, offset: 0n, value: bytes('v') } }, whole];
+    const [ended, skipped] = [shell(records), shell(records)];
+    await ended.shell.enter(`${read} ${OF_OFFSETS}`);
+    await skipped.shell.enter(`${read} ${OF_OFFSETS} --skip-message-on-error`);
+    expect([ended, skipped].map(({ said }) => said('record').length)).toEqual([0, 1]);
+    for (const { said } of [ended, skipped]) expect(said('err').join()).toContain('Could not read record at offset 0');
+  });
+
+  test('have no formatter by its name of Kafka 3', async () => {
+    const { shell: opened, said } = shell();
+    const name = 'kafka.coordinator.group.GroupMetadataManager$OffsetsMessageFormatter';
+    await opened.enter(`${read} '${name}'`);
+    expect(said('err')).toEqual([name]);
+  });
+});
 
 describe('records are printed as by Apache Kafka 4.4', () => {
   const read = 'kafka-console-consumer --topic shown --partition 0 --from-beginning --max-messages 3';

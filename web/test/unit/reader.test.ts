@@ -114,10 +114,21 @@ test('a search goes through the whole end of each log, and says how much it has 
 
 test('text is found in keys, values and headers, in capitals or not', () => {
   const encode = (text: string) => new TextEncoder().encode(text);
-  const record = { offset: 0n, timestamp: new Date(), key: null, value: encode('墨 Ink'), headers: [] };
-  expect(['ink', '墨', 'paper'].map(text => containing(text)(record))).toEqual([true, true, false]);
+  const record: ReadRecord['record'] = {
+    offset: 0n,
+    timestamp: new Date(),
+    key: null,
+    value: encode('墨 Ink'),
+    headers: [],
+  };
+  expect(['ink', '墨', 'paper'].map(text => containing(text)({ record } as ReadRecord))).toEqual([true, true, false]);
   const traced = { ...record, value: null, headers: [['trace', encode('a1')]] as [string, Uint8Array | null][] };
-  expect(['TRACE', 'A1', 'ink'].map(text => containing(text)(traced))).toEqual([true, true, false]);
+  expect(['TRACE', 'A1', 'ink'].map(text => containing(text)({ record: traced } as ReadRecord))).toEqual([
+    true,
+    true,
+    false,
+  ]);
+  expect(containing('paper', () => 'Paper')({ record } as ReadRecord)).toBe(true);
 });
 
 describe('where a fetch brings only so many bytes', () => {
@@ -156,7 +167,10 @@ describe('where a fetch brings only so many bytes', () => {
 
   test('a search that gives up has seen the newest, and left out none between them', async () => {
     const { reading, brought } = await logOf(range(0, 5_000), 540_000);
-    const { records } = await read({ ...reading, isWanted: ({ offset }) => offset % 2n === 0n }, { from: 'newest' });
+    const { records } = await read(
+      { ...reading, isWanted: ({ record }) => record.offset % 2n === 0n },
+      { from: 'newest' },
+    );
     expect(records.length).toBeGreaterThanOrEqual(50);
     expect(records.map(({ record }) => Number(record.offset))).toEqual(records.map((_, at) => 4_998 - 2 * at));
     expect(brought.length).toBeLessThanOrEqual(128);

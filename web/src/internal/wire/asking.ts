@@ -101,7 +101,7 @@ class Wire {
     const timer = setTimeout(() => this.close(), PATIENCE_MS);
     const answer = new Reader(await this.#frame().finally(() => clearTimeout(timer)));
     if (int32.read(answer) !== correlation) throw new RangeError('an answer to another question');
-    if (api.isFlexible) answer.skipTags();
+    if (api.isFlexible) answer.tags();
     return api.answer.read(answer);
   }
 

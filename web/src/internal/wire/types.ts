@@ -41,11 +41,11 @@ export class Reader {
     throw new RangeError('a length that does not end');
   }
 
-  /** What a newer version may have put there. */
-  skipTags(): void {
+  /** The tagged fields at the end of a structure. Nobody need look at them: a newer version may have put any there. */
+  tags(each?: (tag: number, field: Uint8Array) => void): void {
     for (let tags = this.varint(); tags > 0; tags--) {
-      this.varint();
-      this.take(this.varint());
+      const [tag, field] = [this.varint(), this.take(this.varint())];
+      each?.(tag, field);
     }
   }
 }
@@ -203,18 +203,40 @@ function each<T>(count: number, read: () => T): T[] {
 type Fields = Record<string, Type<any>>;
 type Struct<F extends Fields> = { [Name in keyof F]: Of<F[Name]> };
 
-/** Fields in the order of the table. */
+/** A field that a structure has among its tags, if at all (KIP-482). In its place in the table there are no bytes. */
+export function tagged<T>(tag: number, of: Type<T>): Tagged<T> {
+  return { tag, of, read: () => undefined, write() {} };
+}
+
+interface Tagged<T> extends Type<T | undefined> {
+  tag: number;
+  of: Type<T>;
+}
+
+/** Fields in the order of the table. Those that are tagged stand in it by rising tag. */
 export function struct<F extends Fields>(fields: F): Type<Struct<F>> {
   const flat = plainStruct(fields);
+  const tags = Object.entries(fields).filter((row): row is [string, Tagged<unknown>] => 'tag' in row[1]);
   return {
     read(from) {
       const read = flat.read(from);
-      from.skipTags();
+      from.tags((found, field) => {
+        for (const [name, { tag, of }] of tags)
+          if (tag === found) Object.assign(read, { [name]: of.read(new Reader(field)) });
+      });
       return read;
     },
     write(to, value) {
       flat.write(to, value);
-      to.varint(0);
+      const given = tags.filter(([name]) => value[name] !== undefined);
+      to.varint(given.length);
+      for (const [name, { tag, of }] of given) {
+        const field = new Writer();
+        of.write(field, value[name]);
+        to.varint(tag);
+        to.varint(field.written.length);
+        to.put(field.written);
+      }
     },
   };
 }
@@ -238,12 +260,25 @@ export function plainStruct<F extends Fields>(fields: F): Type<Struct<F>> {
   };
 }
 
-export const plainString: Type<string> = {
-  read: from => decoder.decode(from.take(int16.read(from))),
+export const plainNullableString: Type<string | null> = {
+  read(from) {
+    const length = int16.read(from);
+    return length === -1 ? null : decoder.decode(from.take(length));
+  },
   write(to, value) {
-    const encoded = encoder.encode(value);
-    int16.write(to, encoded.length);
+    const encoded = encoder.encode(value ?? '');
+    int16.write(to, value === null ? -1 : encoded.length);
     to.put(encoded);
+  },
+};
+
+export const plainString = required(plainNullableString);
+
+export const plainBytes: Type<Uint8Array> = {
+  read: from => from.take(int32.read(from)),
+  write(to, value) {
+    int32.write(to, value.length);
+    to.put(value);
   },
 };
 

@@ -5,15 +5,18 @@
  */
 
 import type { Received } from '../../../public/client/consumer.js';
-import { configsOf, metadata } from '../cluster.js';
+import { metadata } from '../cluster.js';
 import { logged, type Around, type Command } from '../command.js';
 import { wholly } from '../expression.js';
-import { Absent, COMMON, parse, type Flags, type Options } from '../flags.js';
+import { COMMON, parse, type Flags, type Options } from '../flags.js';
 import { propertiesOf } from '../properties.js';
-import { readAll, textOf } from '../reading.js';
+import { readAll } from '../reading.js';
 import { Misused } from '../thrown.js';
+import { formatterOf, FORMATTERS, type Formatter } from './formatters.js';
 
-const FORMATTER = [
+const TOOL = 'org.apache.kafka.tools.consumer.ConsoleConsumer';
+
+const PRINTED = [
   'print.key=true',
   'print.partition=true',
   'print.offset=true',
@@ -28,8 +31,9 @@ const FLAGS = {
   'from-beginning': {},
   group: { takes: 'ID', proposes: 'group' },
   'max-messages': { takes: 'N' },
-  'formatter-property': { takes: 'NAME=VALUE', proposes: FORMATTER },
-  property: { takes: 'NAME=VALUE', proposes: FORMATTER },
+  'formatter-property': { takes: 'NAME=VALUE', proposes: PRINTED },
+  property: { takes: 'NAME=VALUE', proposes: PRINTED },
+  formatter: { takes: 'CLASS', proposes: FORMATTERS },
   partition: { takes: 'N' },
   offset: { takes: 'OFFSET', proposes: ['earliest', 'latest'] },
   include: { takes: 'REGEX' },
@@ -39,7 +43,6 @@ const FLAGS = {
   'consumer-property': { takes: 'NAME=VALUE' },
   'skip-message-on-error': {},
   'consumer.config': { takes: 'FILE', isAbsent: true },
-  formatter: { takes: 'CLASS', isAbsent: true },
   'formatter-config': { takes: 'FILE', isAbsent: true },
   'key-deserializer': { takes: 'CLASS', isAbsent: true },
   'value-deserializer': { takes: 'CLASS', isAbsent: true },
@@ -58,7 +61,9 @@ export const consumer: Command = {
     checkUse(options);
     if (options.has('property'))
       err('Option --property is deprecated and will be removed in a future version. Use --formatter-property instead.');
-    const line = await formatterOf(options, around);
+    const properties = propertiesOf([...options.all('property'), ...options.all('formatter-property')]);
+    const formatting = { name: options.text('formatter'), properties, topic: options.text('topic') };
+    const print = printer(await formatterOf(formatting, around), options.has('skip-message-on-error'), around);
     const config = configOf(options);
     const { 'client.id': clientId, 'group.id': groupId, ...rest } = config;
     const kafka = new around.clients.Kafka({ clientId: clientId! });
@@ -80,10 +85,10 @@ export const consumer: Command = {
         most: most === -1 ? undefined : most,
         idleMs: options.number('timeout-ms'),
       };
-      const read = await readAll(reader, until, received => around.record(line(received)));
+      const read = await readAll(reader, until, print);
       if (read.isIdle)
         err(
-          `${logged('ERROR', 'Error processing message, terminating consumer process: ', 'org.apache.kafka.tools.consumer.ConsoleConsumer')}\norg.apache.kafka.common.errors.TimeoutException`,
+          `${logged('ERROR', 'Error processing message, terminating consumer process: ', TOOL)}\norg.apache.kafka.common.errors.TimeoutException`,
         );
       err(`Processed a total of ${read.records} messages`);
     } finally {
@@ -92,6 +97,18 @@ export const consumer: Command = {
     return 0;
   },
 };
+
+function printer(formatter: Formatter, isSkipping: boolean, { record, err }: Around): (received: Received) => void {
+  return received => {
+    try {
+      const line = formatter(received);
+      if (line !== undefined) record(line);
+    } catch (error) {
+      if (!isSkipping) throw error;
+      err(`${logged('ERROR', 'Error processing message, skipping this message: ', TOOL)}\n${String(error)}`);
+    }
+  };
+}
 
 function checkUse(options: Given): void {
   if (options.has('topic') === options.has('include'))
@@ -147,34 +164,4 @@ async function tellMissing(options: Given, who: string, { asking, err }: Around)
   const name = code === 3 ? 'UNKNOWN_TOPIC_OR_PARTITION' : 'INVALID_TOPIC_EXCEPTION';
   const words = `${who} The metadata response from the cluster reported a recoverable issue with correlation id 2 : {${topic}=${name}}`;
   err(logged('WARN', words, 'org.apache.kafka.clients.NetworkClient'));
-}
-
-/** The DefaultMessageFormatter. */
-async function formatterOf(options: Given, { asking }: Around): Promise<(received: Received) => string> {
-  const given = propertiesOf([...options.all('property'), ...options.all('formatter-property')]);
-  const isShown = (name: string) => (given[name] ?? String(name === 'print.value')).trim().toLowerCase() === 'true';
-  for (const name of Object.keys(given))
-    if (/deserializer|^print\.(epoch|delivery)$/.test(name)) throw new Absent(name);
-  const separator = given['key.separator'] ?? '\t';
-  const ofNull = given['null.literal'] ?? 'null';
-  const topic = options.text('topic');
-  const clock = isShown('print.timestamp') && topic ? await timestampsOf(topic, asking) : 'CreateTime';
-  const headers = (all: Received['message']['headers']) =>
-    all.map(([name, value]) => `${name}:${textOf(value, ofNull)}`).join(given['headers.separator'] ?? ',');
-  const columns: [string, (received: Received) => string][] = [
-    ['print.timestamp', ({ message }) => `${clock}:${message.timestamp.getTime()}`],
-    ['print.partition', ({ partition }) => `Partition:${partition}`],
-    ['print.offset', ({ message }) => `Offset:${message.offset}`],
-    ['print.headers', ({ message }) => (message.headers.length > 0 ? headers(message.headers) : 'NO_HEADERS')],
-    ['print.key', ({ message }) => textOf(message.key, ofNull)],
-    ['print.value', ({ message }) => textOf(message.value, ofNull)],
-  ];
-  const shown = columns.filter(([name]) => isShown(name));
-  const end = given['line.separator'] ?? '';
-  return received => shown.map(([, cell]) => cell(received)).join(separator) + end;
-}
-
-async function timestampsOf(topic: string, asking: Around['asking']): Promise<string> {
-  const configs = await configsOf(asking, 'topic', [topic]).catch(() => undefined);
-  return configs?.get(topic)?.find(({ name }) => name === 'message.timestamp.type')?.value ?? 'CreateTime';
 }

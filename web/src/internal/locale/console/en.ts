@@ -120,6 +120,7 @@ export const consoleEn = {
   'flag.consumer-property': 'an older name of --command-property',
   'flag.from-beginning': 'from the first record on, where the group has read none',
   'flag.max-messages': 'ends after so many records',
+  'flag.formatter': 'prints records of __consumer_offsets or __transaction_state as JSON',
   'flag.formatter-property': 'what is printed of each record',
   'flag.offset': 'where to begin: earliest, latest, or a number',
   'flag.include': 'all topics that the expression matches',

@@ -118,6 +118,7 @@ export const consoleZhHans: Record<keyof typeof consoleEn, Message> = {
   'flag.consumer-property': '--command-property 的旧名称',
   'flag.from-beginning': '消费者组尚未读过时，从第一条消息开始',
   'flag.max-messages': '读取若干条消息后结束',
+  'flag.formatter': '把 __consumer_offsets 或 __transaction_state 的消息显示为 JSON',
   'flag.formatter-property': '每条消息显示哪些内容',
   'flag.offset': '从哪里开始：earliest、latest 或一个数字',
   'flag.include': '正则表达式匹配的所有主题',

@@ -61,10 +61,46 @@ export const messagesEn = {
   'record.headers.more': 'and {more} more',
   'record.marker.commit': 'A transaction ends here: COMMIT marker. No consumer is given it.',
   'record.marker.abort': 'A transaction ends here: ABORT marker. No consumer is given it.',
+  'record.decided': 'What its key and value say',
   'record.title': 'Partition {partition}, offset {offset}',
   'record.dated': 'dated {time}',
   'record.header': 'Header',
   'record.no-key': 'none',
+  'decided.offset': 'Group {group} goes on in {partition} at offset {offset}.',
+  'decided.offset.pending':
+    'Group {group} goes on in {partition} at offset {offset}, if the transaction of this record is committed.',
+  'decided.offset.gone': 'The offset of group {group} in {partition} is forgotten.',
+  'decided.classic': {
+    one: 'Group {group} has {count} member in generation {generation}. Partitions are assigned by {protocol}.',
+    other: 'Group {group} has {count} members in generation {generation}. Partitions are assigned by {protocol}.',
+  },
+  'decided.classic.empty': 'Group {group} has no member in generation {generation}.',
+  'decided.classic.gone': 'There is no group {group} of the classic protocol any more.',
+  'decided.group': 'Group {group} is in epoch {epoch}.',
+  'decided.group.gone': 'There is no group {group} of the consumer protocol any more.',
+  'decided.dealt': 'Who is to read what in group {group} is settled for epoch {epoch}.',
+  'decided.dealt.gone': 'Who was to read what in group {group} is forgotten.',
+  'decided.member': 'Member {member} of group {group} subscribes to {topics}.',
+  'decided.member.gone': 'What member {member} of group {group} subscribed to is forgotten.',
+  'decided.target': 'Member {member} of group {group} is to read {partitions}.',
+  'decided.target.gone': 'What member {member} of group {group} was to read is forgotten.',
+  'decided.current': 'Member {member} of group {group} has {partitions} in epoch {epoch}.',
+  'decided.current.revoking':
+    'Member {member} of group {group} keeps {partitions} in epoch {epoch}, and is to give up {revoked}.',
+  'decided.current.gone': 'What member {member} of group {group} had is forgotten.',
+  'decided.transaction.Empty':
+    'Empty: the transactional id {id} is of producer {producer}, epoch {epoch}. No transaction is open.',
+  'decided.transaction.Ongoing': 'Ongoing: a transaction of {id} is open in {partitions}.',
+  'decided.transaction.PrepareCommit':
+    'PrepareCommit: the transaction of {id} is to be committed. Markers go to {partitions}.',
+  'decided.transaction.PrepareAbort':
+    'PrepareAbort: the transaction of {id} is to be aborted. Markers go to {partitions}.',
+  'decided.transaction.CompleteCommit':
+    'CompleteCommit: the transaction of {id} is committed, and its markers are written.',
+  'decided.transaction.CompleteAbort':
+    'CompleteAbort: the transaction of {id} is aborted, and its markers are written.',
+  'decided.transaction.gone': 'The transactional id {id} is forgotten.',
+  'decided.nothing': 'nothing',
   'bytes.title': 'Its bytes in the log',
   'bytes.sum': {
     one: 'A batch of {count} record, offset {first}: {bytes} bytes, as they lie in the log.',

@@ -21,11 +21,13 @@ import type { Topic } from '../../../public/types.js';
 import { content, failureWords, shownText } from '../fragments.js';
 import { rolling } from '../rolling.js';
 import { guardComposition, Screen, showBelow } from '../screen.js';
+import { decisionIn, decisionWords } from './decided.js';
 import { HEADERS_IN_CELL_MAX, moreHeaders } from './headers.js';
 import { leaderless, leadership } from './leaders.js';
 import { Rows } from './rows.js';
 
 const STARTS = ['newest', 'oldest', 'offset', 'time'] as const;
+const CONTENTS = ['key', 'value', 'headers'] as const;
 const CELL_MAX = 160;
 /** So many partitions without a leader are named. */
 const NAMED_MAX = 12;
@@ -217,9 +219,11 @@ export class RecordTable extends Screen {
             <th role="columnheader" scope="col" class="figure">${text('record.partition')}</th>
             <th role="columnheader" scope="col" class="figure">${text('record.offset')}</th>
             <th role="columnheader" scope="col">${text('record.timestamp')}</th>
-            <th role="columnheader" scope="col">${text('record.key')}</th>
-            <th role="columnheader" scope="col">${text('record.value')}</th>
-            <th role="columnheader" scope="col">${text('record.headers')}</th>
+            ${
+              this.#topic?.isInternal
+                ? html`<th role="columnheader" scope="col" colspan="3">${text('record.decided')}</th>`
+                : CONTENTS.map(part => html`<th role="columnheader" scope="col">${text(`record.${part}`)}</th>`)
+            }
           </tr>
         </thead>
         <tbody role="rowgroup">
@@ -246,7 +250,16 @@ export class RecordTable extends Screen {
     </tr>`;
   }
 
-  #contents({ batch, record }: ReadRecord) {
+  /** Of a coordinator's record. */
+  #sentence(read: ReadRecord): string | undefined {
+    const decision = this.#topic && decisionIn(this.#topic, read);
+    return decision && decisionWords(decision, read.batch, this.session.live.topics);
+  }
+
+  #contents(read: ReadRecord) {
+    const { batch, record } = read;
+    const sentence = this.#sentence(read);
+    if (sentence) return html`<td role="gridcell" colspan="3" class="decided">${sentence}</td>`;
     const marker = markerOf(batch, record);
     if (marker)
       return html`<td role="gridcell" colspan="3" class="quiet-words">${text(`record.marker.${marker}`)}</td>`;
@@ -309,7 +322,7 @@ export class RecordTable extends Screen {
     const without = new Set(leaderless(this.#topic, this.session.live.standings));
     this.#asked = chosen.filter(partition => !without.has(partition));
     this.#leftOut = chosen.filter(partition => without.has(partition));
-    const isWanted = this.#text ? { isWanted: containing(this.#text) } : {};
+    const isWanted = this.#text ? { isWanted: containing(this.#text, read => this.#sentence(read)) } : {};
     const reading = { cluster, topic: this.#topic, partitions: this.#asked, signal: stop.signal, ...isWanted };
     try {
       const { records, ends, seen } = await read(reading, this.#start());

@@ -5,8 +5,10 @@ import { clock, number } from '../../format.js';
 import { text } from '../../locale.js';
 import { markerOf } from '../../marker.js';
 import type { ReadRecord } from '../../reader.js';
+import { fieldsOf, type CoordinatorRecord } from '../../wire/coordinator-records.js';
 import { content, shownText } from '../fragments.js';
 import { Screen } from '../screen.js';
+import { decisionIn, decisionWords } from './decided.js';
 import { HEADERS_MAX, moreHeaders } from './headers.js';
 
 /** More than a screen of text. The rest of it is among the bytes. */
@@ -43,7 +45,13 @@ export class RecordView extends Screen {
     </section>`;
   }
 
-  #words({ batch, record }: ReadRecord) {
+  #words(read: ReadRecord) {
+    const { batch, record } = read;
+    const { selectedTopic, live } = this.session;
+    const decision = selectedTopic && decisionIn(selectedTopic, read);
+    if (decision)
+      return html`<p class="decided">${decisionWords(decision, batch, live.topics)}</p>
+        ${fields(decision)}`;
     const marker = markerOf(batch, record);
     if (marker) return html`<p>${text(`record.marker.${marker}`)}</p>`;
     const { key, value, headers } = record;
@@ -68,4 +76,18 @@ export class RecordView extends Screen {
   #onToggle = (event: Event) => {
     this.isOpen = (event.target as HTMLDetailsElement).open;
   };
+}
+
+/** Under the names of Kafka's schemas. */
+function fields({ kind, key, value }: CoordinatorRecord) {
+  const rows = (of: object) =>
+    fieldsOf(of).map(
+      ([name, json]) =>
+        html`<dt><code>${name}</code></dt>
+          <dd class="content">${shownText(json, CONTENT_MAX)}</dd>`,
+    );
+  return html`<h4>${text('record.key')} <code>${kind}Key</code></h4>
+    <dl>${rows(key)}</dl>
+    <h4>${text('record.value')} ${value ? html`<code>${kind}Value</code> v${value.version}` : text('produce.tombstone')}</h4>
+    ${value ? html`<dl>${rows(value.data)}</dl>` : nothing}`;
 }

@@ -1,9 +1,7 @@
 /** The end of a partition's log as transactions see it: who wrote each record, and what became of it. */
 
-import { markerOf, type Marker } from '../../marker.js';
+import { isTransactional, markerOf, type Marker } from '../../marker.js';
 import type { Batch } from '../../../public/types.js';
-
-const TRANSACTIONAL = 0x10;
 
 export interface Entry {
   offset: bigint;
@@ -20,12 +18,12 @@ export function entriesOf(batches: readonly Batch[], first: bigint): Entry[] {
   const decided = new Map<bigint, Entry['fate']>();
   const entries: Entry[] = [];
   for (const batch of batches.toReversed()) {
-    const { attributes, producerId, producerEpoch } = batch;
+    const { producerId, producerEpoch } = batch;
     for (const record of batch.records.toReversed()) {
       const { offset, value } = record;
       const marker = markerOf(batch, record);
       if (marker) decided.set(producerId, marker);
-      const fate = attributes & TRANSACTIONAL ? (decided.get(producerId) ?? 'open') : 'plain';
+      const fate = isTransactional(batch) ? (decided.get(producerId) ?? 'open') : 'plain';
       if (offset >= first)
         entries.push({ offset, producerId, producerEpoch, fate, isMarker: marker !== undefined, value });
     }
