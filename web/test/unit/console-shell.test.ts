@@ -229,6 +229,12 @@ test('a pipe says where it is cut short, and Ctrl+C sends no more of it', async 
   expect(opened.said.entries.find(({ note }) => note === 'cut')?.text).toBe('10,000');
 });
 
+test('a pipe that there is not is not taken for a command that there is not', async () => {
+  const { shell: opened } = shell();
+  await opened.enter('kafka-topics --list | grep orders');
+  expect(opened.said.entries.map(({ kind, note }) => note ?? kind)).toEqual(['typed', 'pipe']);
+});
+
 test.each(['clear', 'ls | wc'])('what waits behind `%s` has its turn', async line => {
   const { shell: opened } = shell();
   const reading = opened.enter('kafka-console-consumer --topic x --partition 0');

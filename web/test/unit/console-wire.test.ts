@@ -1,8 +1,10 @@
+import { readFileSync } from 'node:fs';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { addPartitions, moveReplicas } from '../../src/internal/administration.js';
 import type { RunningCluster } from '../../src/internal/cluster.js';
 import * as apis from '../../src/internal/wire/apis.js';
 import { Asking, Disconnected } from '../../src/internal/wire/asking.js';
+import { nameOf } from '../../src/internal/wire/errors.js';
 import { persistently } from '../../src/internal/console/persistently.js';
 import { int16, int32, int64, int8, Reader, uint16, Unfit, Writer } from '../../src/internal/wire/types.js';
 import answers from '../console/fixtures/answers.json' with { type: 'json' };
@@ -27,6 +29,41 @@ test.each(LARGEST)('%s is read whole and written as it was, and refused where it
   expect(Buffer.from(to.written).equals(bytes)).toBe(true);
   for (let end = 0; end < Math.min(bytes.length, 2_000); end++)
     expect(() => api.answer.read(new Reader(bytes.subarray(0, end)))).toThrow(RangeError);
+});
+
+test('every error that these APIs name has its name here, unless the page gives no cause for it', () => {
+  const core = (file: string) => readFileSync(new URL(`../../../core/src/${file}.rs`, import.meta.url), 'utf8');
+  const files = LARGEST.map(([name]) => name.replace(/(?<=.)[A-Z]/g, '_$&').toLowerCase());
+  const sources = ['', ...files.map(file => `/${file}`)].map(file => core(`broker/api${file}`)).join();
+  const unknown = [...core('error').matchAll(/^ {4}(\w+) = (-?\d+), "(\w+)"/gm)]
+    .filter(([, variant, , name]) => sources.includes(`ErrorCode::${variant}`) || sources.includes(name!))
+    .filter(([, , code, name]) => nameOf(Number(code)) !== name);
+  expect(unknown.map(([, , , name]) => name)).toEqual([
+    // Of the first version of Metadata.
+    'REPLICA_NOT_AVAILABLE',
+    // Kafka's, where ours differs.
+    'INVALID_TIMESTAMP',
+    // Of who names leader epochs, waits for transactions, or names topics by their ids.
+    'FENCED_LEADER_EPOCH',
+    'UNKNOWN_LEADER_EPOCH',
+    'UNSTABLE_OFFSET_COMMIT',
+    'UNKNOWN_TOPIC_ID',
+  ]);
+});
+
+test('a leader that has just been elected, and cannot say where its log ends, is asked again', async () => {
+  const OFFSET_NOT_AVAILABLE = 78;
+  const { line, tool, exchanges } = answers.find(({ line }) => line.startsWith('kafka-get-offsets --topic '))!;
+  const unsure = exchanges.map(({ question, answer }) => {
+    if (!question.split(' ')[1]!.startsWith('0002')) return { question, answer };
+    const told = apis.ListOffsets.answer.read(new Reader(Buffer.from(answer, 'hex').subarray(9)));
+    told.topics[0]!.partitions[0]!.errorCode = OFFSET_NOT_AVAILABLE;
+    const to = new Writer();
+    apis.ListOffsets.answer.write(to, told);
+    return { question, answer: answer.slice(0, 18) + Buffer.from(to.written).toString('hex') };
+  });
+  expect(unsure).not.toEqual(exchanges);
+  expect(await tell(line, replaying([...unsure, ...exchanges]))).toEqual(tool);
 });
 
 test('a number is written as it is, or not at all', () => {

@@ -15,6 +15,7 @@ export type Note =
   | 'commands'
   | 'next'
   | 'left-out'
+  | 'pipe'
   | 'cut'
   | 'help'
   | 'version'

@@ -62,7 +62,7 @@ export class Shell extends Changing {
     if (this.history.length > HISTORY_MAX) this.history.shift();
     const piped = pipeOf(words);
     if (words[0]!.text === 'clear') this.said.clear();
-    else if (!piped) this.#say('note', line, 'unknown');
+    else if (!piped) this.#say('note', '', 'pipe');
     else {
       if (piped.isCut) this.#say('note', number(piped.input!.length), 'cut');
       await this.#run(piped.words, piped.input);

@@ -58,6 +58,11 @@ const ERRORS: Record<number, [name: string, exception: string, message: string]>
   ],
   24: ['INVALID_GROUP_ID', 'InvalidGroupIdException', 'The group id is invalid.'],
   25: ['UNKNOWN_MEMBER_ID', 'UnknownMemberIdException', 'The coordinator is not aware of this member.'],
+  28: [
+    'INVALID_COMMIT_OFFSET_SIZE',
+    'InvalidCommitOffsetSizeException',
+    'The committing offset data size is not valid.',
+  ],
   35: ['UNSUPPORTED_VERSION', 'UnsupportedVersionException', 'The version of API is not supported.'],
   36: ['TOPIC_ALREADY_EXISTS', 'TopicExistsException', 'Topic with this name already exists.'],
   37: ['INVALID_PARTITIONS', 'InvalidPartitionsException', 'Number of partitions is below 1.'],
@@ -75,14 +80,22 @@ const ERRORS: Record<number, [name: string, exception: string, message: string]>
     'This most likely occurs because of a request being malformed by the client library or the message was sent to an incompatible broker. See the broker logs for more details.',
   ],
   44: ['POLICY_VIOLATION', 'PolicyViolationException', 'Request parameters do not satisfy the configured policy.'],
+  56: ['KAFKA_STORAGE_ERROR', 'KafkaStorageException', 'Disk error when trying to access log file on the disk.'],
   60: ['REASSIGNMENT_IN_PROGRESS', 'ReassignmentInProgressException', 'A partition reassignment is in progress.'],
   68: ['NON_EMPTY_GROUP', 'GroupNotEmptyException', 'The group is not empty.'],
   69: ['GROUP_ID_NOT_FOUND', 'GroupIdNotFoundException', 'The group id does not exist.'],
+  73: ['TOPIC_DELETION_DISABLED', 'TopicDeletionDisabledException', 'Topic deletion is disabled.'],
+  78: [
+    'OFFSET_NOT_AVAILABLE',
+    'OffsetNotAvailableException',
+    'The leader high watermark has not caught up from a recent leader election so the offsets cannot be guaranteed to be monotonically increasing.',
+  ],
   80: [
     'PREFERRED_LEADER_NOT_AVAILABLE',
     'PreferredLeaderNotAvailableException',
     'The preferred leader was not available.',
   ],
+  81: ['GROUP_MAX_SIZE_REACHED', 'GroupMaxSizeReachedException', 'The group has reached its maximum size.'],
   83: [
     'ELIGIBLE_LEADERS_NOT_AVAILABLE',
     'EligibleLeadersNotAvailableException',
@@ -102,8 +115,8 @@ export const LEADER_NOT_AVAILABLE = 5;
 export const REQUEST_TIMED_OUT = 7;
 export const GROUP_ID_NOT_FOUND = 69;
 export const ELECTION_NOT_NEEDED = 84;
-/** A leader, coordinator or controller that is being found: asking again helps. */
-const PASSING = [5, 6, 7, 14, 15, 16, 41];
+/** A leader, coordinator or controller that is being found, or has only just been: asking again helps. */
+const PASSING = [5, 6, 7, 14, 15, 16, 41, 78];
 
 export function thrownOf(code: number, words?: string | null): Thrown {
   const [, exception, message] = ERRORS[code] ?? ['', 'KafkaException', `error code ${code}`];

@@ -24,6 +24,7 @@ export const consoleEn = {
   'console.note.commands': 'What there is. Each takes --help:',
   'console.note.next': 'This comes next, once Ctrl+C or “Stop” has ended what runs: {about}',
   'console.note.left-out': 'Too many lines wait already. This one will not be run: {about}',
+  'console.note.pipe': 'Here a pipe leads only from echo or seq into one command. Nothing was run.',
   'console.note.cut': 'Here a pipe carries only the first {about} lines.',
   'console.note.absent': '{about} has no meaning in this page, or is not there yet.',
   'console.note.expression-unsupported':

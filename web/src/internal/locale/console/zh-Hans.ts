@@ -26,6 +26,7 @@ export const consoleZhHans: Record<keyof typeof consoleEn, Message> = {
   'console.note.commands': '可用的命令如下，每个都支持 --help：',
   'console.note.next': '按 Ctrl+C 或“停止”结束当前命令后，接着运行：{about}',
   'console.note.left-out': '等待运行的命令太多，这一条不会运行：{about}',
+  'console.note.pipe': '这里的管道只能从 echo 或 seq 通向一条命令。没有运行任何命令。',
   'console.note.cut': '这里的管道只传递前 {about} 行。',
   'console.note.absent': '{about} 在本页面中没有意义，或尚未实现。',
   'console.note.expression-unsupported':
