@@ -8,6 +8,8 @@ import answers from '../console/fixtures/answers.json' with { type: 'json' };
 import { replaying, type Exchange } from '../console/replay.js';
 import { essence, tell } from '../console/tell.js';
 
+const sorted = (list: string) => list.split(', ').sort().join(', ');
+
 /** Each names and makes things of its own, and time goes by between them. */
 function alike(line: string, said: string[]): string[] {
   const plain = said.map(text =>
@@ -17,7 +19,8 @@ function alike(line: string, said: string[]): string[] {
       // The tool looks at a config's value before it asks; here the broker refuses it, in the same words.
       .replace('config.ConfigException: Invalid value', 'errors.InvalidConfigurationException: Invalid value')
       // The tool has these in a set, whose order is another with each run.
-      .replace(/(?<=^Option .*: \[?)\[[\w-]+\](, \[[\w-]+\])+/, options => options.split(', ').sort().join(', ')),
+      .replace(/(?<=^Option .*: \[?)\[[\w-]+\](, \[[\w-]+\])+/, sorted)
+      .replace(/(?<=Valid states are: ).*/, sorted),
   );
   if (/^kafka-metadata-quorum/.test(line)) return plain.map(text => text.replace(/\d+/g, '0').replace(/ +/g, ' '));
   if (/--list|--describe$|--topics-with|--at-min|--entity-type topics$|--describe --topic orders,payments/.test(line))
