@@ -2,13 +2,20 @@
 //!
 //! `cargo sim -- --seeds N` runs more of them.
 
-use std::{collections::BTreeSet, thread};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    thread,
+};
 
-use ottla_core::world::{
-    Phase, World,
-    fault::Fault,
-    scenario::{BUILD, Scenario},
-    swarm::Swarm,
+use ottla_core::{
+    trace::Event,
+    wire::Api,
+    world::{
+        Phase, World,
+        fault::Fault,
+        scenario::{BUILD, Scenario},
+        swarm::Swarm,
+    },
 };
 use ottla_tests::effort::Effort;
 
@@ -110,4 +117,46 @@ fn a_journal_is_replayed() {
     [&mut world, &mut again].into_iter().for_each(World::run);
     assert_eq!((world.digest(), world.violation()), (again.digest(), None));
     assert!(world.command("kill 1").is_err(), "nothing happens to a world that is over");
+}
+
+/// The page says so of each request, and explains it.
+#[test]
+fn requests_are_traced_as_waiting_for_what_they_wait_for() {
+    let script = "ottla 1\nbrokers 3\nvoters 3\nreplicas 3\nvisitors 2\nduration 20s
+        create topic orders partitions=1
+        subscribe orders group.id=shop auto.offset.reset=earliest by=visitor-2
+        client visitor-1 transactional.id=pay
+        transaction init\ntransaction begin\nproduce orders - tea\ntransaction commit
+        wait 10s
+        alter broker 1 log.retention.ms=5000000
+        alter broker 2 log.retention.ms=5000000
+        delete records orders 0 before=1";
+    let mut world = World::new(Scenario::parse(script).unwrap());
+    let (mut seen, mut apis, mut waits) = ([0; 3], BTreeMap::new(), BTreeMap::<_, BTreeSet<_>>::new());
+    while world.phase() == Phase::Faults && world.step() {
+        for (at, server) in world.servers().iter().enumerate() {
+            let Some(trace) = server.trace() else { continue };
+            for traced in trace.since(std::mem::replace(&mut seen[at], trace.next())) {
+                match traced.event {
+                    Event::RequestReceived { request, api_key, .. } => _ = apis.insert((at, request), api_key),
+                    // What a broker asks of itself is not received.
+                    Event::RequestParked { request, why } if apis.contains_key(&(at, request)) => {
+                        let api = Api::from_key(apis[&(at, request)]).unwrap();
+                        waits.entry(why.name()).or_default().insert(api.name());
+                    }
+                    _ => {}
+                }
+            }
+        }
+    }
+    assert_eq!(world.violation(), None);
+    let of = |why: &str| Vec::from_iter(waits[why].iter().copied());
+    assert_eq!(of("high-watermark"), ["Produce"]);
+    assert_eq!(of("low-watermark"), ["DeleteRecords"]);
+    assert_eq!(of("decision"), ["EndTxn", "InitProducerId", "OffsetCommit"]);
+    assert_eq!(of("members"), ["JoinGroup", "SyncGroup"]);
+    assert_eq!(of("quorum"), ["BeginQuorumEpoch", "Fetch", "Vote"]);
+    // One of two brokers is not the controller; which is asked to create the topic is drawn.
+    assert!(of("controller").contains(&"IncrementalAlterConfigs"));
+    assert!(of("metadata-commit").contains(&"BrokerRegistration"));
 }

@@ -197,12 +197,20 @@ words! {
         Flush = "flush",
         /// A Produce with acks=all: the high watermark.
         HighWatermark = "high-watermark",
+        /// A DeleteRecords: the log's new start is not durable yet, or not that of every live replica.
+        LowWatermark = "low-watermark",
+        /// A request to a coordinator: what that has decided is not committed in its log yet.
+        Decision = "decision",
         /// A member of a group: the others, or its leader's assignment.
         Members = "members",
         /// The first batch of a transaction in a partition: what its coordinator says.
         Transaction = "transaction",
-        /// An administrative request: its change is not committed yet.
+        /// What the controller answers, or a broker on its own: the metadata that the answer rests on is not committed yet.
         MetadataCommit = "metadata-commit",
+        /// A request that is forwarded: the controller's answer.
+        Controller = "controller",
+        /// What members of the metadata quorum ask each other: until this one has written whom it follows; a Fetch, more records.
+        Quorum = "quorum",
         /// A Produce or ListOffsets: its turn at decompressing.
         Unpacking = "unpacking",
     }

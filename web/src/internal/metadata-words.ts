@@ -6,11 +6,13 @@ import type { MetadataRecord } from '../public/types.js';
 
 /** Of a change, each thing that is changed has a sentence of its own. */
 const CHANGES: Record<string, (fields: Record<string, unknown>) => (string | false)[]> = {
-  PartitionChangeRecord: ({ leader, isr, replicas }) => [
+  PartitionChangeRecord: ({ leader, isr, replicas, eligibleLeaderReplicas: eligible }) => [
     typeof leader === 'number' && leader >= 0 && 'leader',
     leader === -1 && 'no-leader',
     Array.isArray(isr) && 'isr',
     Array.isArray(replicas) && 'replicas',
+    // That there are none goes without saying where they are back in sync.
+    Array.isArray(eligible) && (eligible.length > 0 || !Array.isArray(isr)) && 'eligible',
   ],
   BrokerRegistrationChangeRecord: ({ fenced, inControlledShutdown }) => [
     fenced === 1 && 'fenced',

@@ -78,6 +78,13 @@ test('a change is told by what it changes', () => {
   expect(metadataWords(record('PartitionChangeRecord', { ...change, leader: -2, isr: null }), names)).toBe(
     'orders-0 changed',
   );
+  const eligible = (isr: number[] | null, eligibleLeaderReplicas: number[]) =>
+    metadataWords(record('PartitionChangeRecord', { ...change, leader: -2, isr, eligibleLeaderReplicas }), names);
+  expect([eligible([2], [3]), eligible(null, []), eligible([2, 3], [])]).toEqual([
+    'in sync for orders-0: 2, eligible to lead orders-0 though not in sync: 3',
+    'eligible to lead orders-0 though not in sync: nobody',
+    'in sync for orders-0: 2, 3',
+  ]);
   expect(metadataWords(record('LeaderChangeMessage', { leaderId: 1, grantingVoters: [{ voterId: 3 }] }), names)).toBe(
     'Broker 1 leads the quorum, elected by 3',
   );

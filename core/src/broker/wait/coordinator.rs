@@ -50,7 +50,7 @@ impl CoordinatorWaits {
 
     /// Until as many decisions for it are committed.
     pub fn park_commits(&mut self, turn: &mut Turn<'_>, ask: Ask, left: usize, answers: DecisionAnswers) -> Handled {
-        turn.note(Event::RequestParked { request: ask.request, why: WaitReason::HighWatermark });
+        turn.note(Event::RequestParked { request: ask.request, why: WaitReason::Decision });
         let deadline = turn.now.monotonic + COMMIT_PATIENCE;
         let awaited = Awaited::Commits { left, failure: None, answers, deadline };
         self.parked.insert(ask.request, Parked { ask, awaited });

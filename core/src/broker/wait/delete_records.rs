@@ -79,7 +79,7 @@ impl Deletion {
 
 impl DeleteRecordsWaits {
     pub fn park(&mut self, turn: &mut Turn<'_>, deletion: Deletion, timeout: Duration) -> Handled {
-        turn.note(Event::RequestParked { request: deletion.ask.request, why: WaitReason::MetadataCommit });
+        turn.note(Event::RequestParked { request: deletion.ask.request, why: WaitReason::LowWatermark });
         self.parked.park(turn.now.monotonic + timeout, Vec::new(), deletion);
         Handled::Parked
     }

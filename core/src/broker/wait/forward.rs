@@ -72,7 +72,7 @@ impl ForwardWaits {
 
     pub fn park(&mut self, turn: &mut Turn<'_>, request: Request) {
         let (id, now) = (request.ask.request, turn.now.monotonic);
-        turn.note(Event::RequestParked { request: id, why: WaitReason::MetadataCommit });
+        turn.note(Event::RequestParked { request: id, why: WaitReason::Controller });
         self.parked.insert(id, Forwarded { request, deadline: now + PATIENCE, state: State::Waiting(now) });
     }
 

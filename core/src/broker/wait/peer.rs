@@ -52,8 +52,11 @@ impl PeerWaits {
         let member = self.member.as_ref().ok_or(CloseReason::UnknownApi)?;
         Ok(match peer::read(ask, body, member)? {
             Ok(asked) => {
-                // A Fetch too: beside more records it waits until the member has written whom it follows.
-                turn.note(Event::RequestParked { request: ask.request, why: WaitReason::MetadataCommit });
+                let why = match asked {
+                    Asked::Quorum { .. } => WaitReason::Quorum,
+                    _ => WaitReason::MetadataCommit,
+                };
+                turn.note(Event::RequestParked { request: ask.request, why });
                 self.parked.insert(ask.request, ask);
                 self.fresh.push((ask.request, asked));
                 Handled::Parked

@@ -47,11 +47,19 @@ export const whyEn = {
   'cause.request-flush': 'A Produce is answered once its records are stored. The commit that they are in is not done.',
   'cause.request-high-watermark':
     'A Produce with acks=all is answered once all replicas in sync have its records, so that the high watermark has passed them.',
+  'cause.request-low-watermark':
+    'A DeleteRecords is answered once the log’s new start is stored, and is that of every replica that lives.',
+  'cause.request-decision':
+    'What a coordinator decides is a record in a topic of Kafka’s own. It answers once all replicas in sync have what it has written there.',
   'cause.request-members':
     'A group is made anew: its members are answered together, once all have come and its leader has said who reads what.',
   'cause.request-transaction':
-    'It is the first of a transaction in this partition: the transaction’s coordinator is asked whether it goes on.',
+    'It is the first of a transaction in this partition, or came behind such a one: the transaction’s coordinator is asked whether it goes on.',
   'cause.request-unpacking': 'The broker has much to decompress. It does so in turns, and serves others in between.',
   'cause.request-metadata-commit':
-    'The controller answers once its change is committed: most voters of the metadata quorum have to have it.',
+    'It is answered once the metadata that the answer rests on is committed: most voters of the metadata quorum have to have it. A broker on its own has to have stored it.',
+  'cause.request-controller':
+    'Only the active controller answers this. The broker passes it on, as soon as it knows of one.',
+  'cause.request-quorum':
+    'A member of the metadata quorum answers once it has stored whom it follows, and a Fetch once there are more records or its time is over.',
 } as const;

@@ -39,8 +39,14 @@ export const whyZhHans: Record<keyof typeof whyEn, Message> = {
   'cause.request-cold-read': '它要的内容不在内存里：Broker 正在从存储中读取。',
   'cause.request-flush': 'Produce 要等消息存好才应答。包含这些消息的那次提交还没有完成。',
   'cause.request-high-watermark': 'acks=all 的 Produce 要等所有同步副本都有这些消息，也就是高水位越过它们，才会应答。',
+  'cause.request-low-watermark': 'DeleteRecords 要等日志的新起点存好，并且每个存活的副本都从那里开始，才会应答。',
+  'cause.request-decision': '协调者的决定是 Kafka 内部主题里的一条消息。要等所有同步副本都有它写入的内容，才会应答。',
   'cause.request-members': '消费者组正在重新组成：要等所有成员到齐、组长分配好分区，才一起应答。',
-  'cause.request-transaction': '这是事务在该分区的第一批消息：正在向事务协调者确认事务是否还在进行。',
+  'cause.request-transaction':
+    '这是事务在该分区的第一批消息，或者排在这样的请求之后：正在向事务协调者确认事务是否还在进行。',
   'cause.request-unpacking': 'Broker 有大量数据要解压。它轮流处理这些请求，并在间隙为其他请求服务。',
-  'cause.request-metadata-commit': '控制器要等变更提交才应答：元数据仲裁的多数投票者必须都有它。',
+  'cause.request-metadata-commit':
+    '要等应答所依据的元数据提交后才应答：元数据仲裁的多数投票者必须都有它。单独运行的 Broker 则要先把它存好。',
+  'cause.request-controller': '只有活动控制器能应答它。Broker 一得知控制器在哪里，就转发过去。',
+  'cause.request-quorum': '元数据仲裁的成员要先存好自己追随谁才应答；Fetch 还要等到有更多记录，或者时间用完。',
 };

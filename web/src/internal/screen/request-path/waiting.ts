@@ -4,6 +4,9 @@ import type { Request } from '../../model.js';
 import type { PartitionView } from '../../quorum.js';
 import { cause, type Cause } from '../cluster/why.js';
 
+/** What waits for the high watermark of a partition that it was written to. */
+const FOR_REPLICAS = ['high-watermark', 'decision'];
+
 export interface Around {
   /** Names of topics by their ids. */
   names: ReadonlyMap<string, string>;
@@ -20,7 +23,7 @@ export function topicOf({ past }: Request): string | undefined {
 export function waitingOf(request: Request, { names, partitions, causes }: Around): Cause {
   const { past, waitsFor, sent } = request;
   if (sent !== undefined || waitsFor === undefined) return cause('request-answered', {}, [], [...past]);
-  if (waitsFor !== 'high-watermark') return cause(`request-${waitsFor}`, {}, [], [...past]);
+  if (!FOR_REPLICAS.includes(waitsFor)) return cause(`request-${waitsFor}`, {}, [], [...past]);
   const written = past.filter(({ event }) => event.name === 'BatchAppended');
   const behind = partitions.filter(({ topic, index }) =>
     written.some(({ event }) => names.get(String(event['topic'])) === topic && Number(event['partition']) === index),
