@@ -288,10 +288,16 @@ function enter(draft: Draft, event: TraceEvent, stage: Stage, also: Partial<Requ
   change(draft, event, request => {
     // One that has waited is at its handler for the second time.
     if (!request.path.some(been => been.stage === stage)) draft.passed[stage]++;
-    // A produce appends a batch per partition: one visit to the log.
-    if (request.path.at(-1)?.stage === stage) return also;
     return { path: [...request.path, { stage, at: event.at }], ...also };
   });
+}
+
+/** One visit, however many batches it is for. A coordinator writes for a request that waits already, and goes on waiting. */
+function visitLog(draft: Draft, event: TraceEvent): void {
+  const request = draft.requests.get(Number(event['request']));
+  if (!request || request.path.some(({ stage }) => stage === 'log')) return;
+  enter(draft, event, 'log');
+  if (request.waitsFor !== undefined) enter(draft, event, 'purgatory');
 }
 
 function receive(draft: Draft, event: TraceEvent): void {
@@ -379,9 +385,9 @@ const STEPS: Record<string, (draft: Draft, event: TraceEvent) => void> = {
   RequestDequeued: (draft, event) => enter(draft, event, 'handler'),
   BatchAppended: (draft, event) => {
     changeTopics(draft);
-    enter(draft, event, 'log');
+    visitLog(draft, event);
   },
-  BatchesRead: (draft, event) => enter(draft, event, 'log'),
+  BatchesRead: visitLog,
   RequestParked: (draft, event) => enter(draft, event, 'purgatory', { waitsFor: String(event['why']) }),
   RequestReleased: (draft, event) => enter(draft, event, 'handler', { waitsFor: undefined }),
   ResponseQueued: (draft, event) => enter(draft, event, 'response-queue'),

@@ -44,4 +44,31 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
     await tab.driver.press('Enter');
     await tab.until('that it is closed', `return root.querySelector('#why') === null`);
   });
+
+  test('a commit of offsets waits for its coordinator’s log, and says which replica holds that up', async () => {
+    await tab.driver.resize(1280, 900);
+    await tab.look(`const { cluster } = ottla;
+      await cluster.createTopic({ name: 'read', partitions: 1 });
+      const reader = new cluster.client.Kafka({ clientId: 'web' }).consumer({ groupId: 'g', config: { 'enable.auto.commit': 'false' } });
+      await reader.assign([{ topic: 'read', partition: 0 }]);
+      globalThis.commit = offset => reader.commitOffsets([{ topic: 'read', partition: 0, offset }]);
+      await commit(0n);`);
+    await tab.show('topics');
+    await tab.has('.topics', '__consumer_offsets');
+    await tab.show('request-path');
+    // Without a controller nobody leaves the replicas in sync: every commit waits its 5 seconds, and the next one comes.
+    await tab.look(`const { cluster } = ottla;
+      const [{ coordinator }] = await new cluster.client.Kafka({ clientId: 'web' }).admin().describeGroups();
+      for (const broker of [1, 2, 3]) if (broker !== coordinator) await cluster.trouble(broker, { isPaused: true });
+      void commit(1n).catch(() => {});`);
+    const found = await tab.until(
+      'a commit that waits, and why',
+      `const button = root.querySelector('.requests tr [aria-label*=OffsetCommit]');
+       if (!root.querySelector('#why [data-cause=request-decision] [data-cause=paused]')) return void button.click();
+       const here = button.closest('tr').querySelector('[data-here]');
+       return [root.querySelectorAll('.requests thead th')[here.cellIndex].textContent, here.textContent];`,
+    );
+    expect(found).toEqual(['Purgatory', 'here']);
+    await tab.screenshot('why-commit');
+  });
 });

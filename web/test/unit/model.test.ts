@@ -80,6 +80,20 @@ describe('a produce', () => {
   });
 });
 
+test('a request whose coordinator writes while it waits stays in purgatory, however many batches that takes', () => {
+  const appended = () =>
+    event(20, 'BatchAppended', { request: 1, topic: 'T', partition: 0, offset: 0, records: 1, bytes: 80 });
+  const model = folded([
+    received(1, 0, 8),
+    event(10, 'RequestDequeued', { request: 1, handler: 0 }),
+    event(20, 'RequestParked', { request: 1, why: 'decision' }),
+    ...Array.from({ length: 100 }, appended),
+  ]);
+  expect(occupancy(model).purgatory).toBe(1);
+  expect(model.requests.get(1)!.path.length).toBeLessThan(10);
+  expect(stageTimes(folded(answered, model).requests.get(1)!)).toMatchObject({ log: 0, purgatory: 1280 });
+});
+
 test('folding leaves the model it was given as it was', () => {
   const before = folded(produce);
   const copy = structuredClone(before);

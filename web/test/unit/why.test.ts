@@ -89,6 +89,12 @@ test('a broker that is paused, full or far away is why', () => {
   expect([why(quorum), why(quorum, { inSync: [1] })]).toEqual([['paused(replaced)'], ['paused']]);
 });
 
+test('nobody is promised to leave the replicas in sync by a controller that has lost its voters', () => {
+  const quorum = new FakeQuorum();
+  for (const broker of [2, 3]) quorum.trouble(broker, { isPaused: true });
+  expect(why(quorum, {}, { 1: 7, 2: 7 })).toEqual(['held(waits-for(paused no-majority))']);
+});
+
 test('too few in sync commit nothing more', () => {
   const quorum = new FakeQuorum();
   quorum.end(3);

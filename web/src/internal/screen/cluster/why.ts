@@ -105,7 +105,8 @@ function watermark(asked: Asked, leader: BrokerStanding): Cause {
     if (replica && replica.logEnd >= logEnd && broker.state !== 'down') continue;
     const trouble = brokerTrouble(standings, broker, leader.id);
     // What is late comes. Only a controller takes a replica off the list.
-    const next = controllerOf(standings) === undefined ? noController(standings) : cause('leaves');
+    const voting = noController(standings);
+    const next = voting.key === 'no-majority' || controllerOf(standings) === undefined ? voting : cause('leaves');
     const then = trouble?.key === 'late' ? [] : [next];
     const why = trouble ? [trouble, ...then] : [cause('fetching')];
     const end = replica?.logEnd ?? 0;

@@ -36,6 +36,8 @@ export class RequestList extends Screen {
   #view: View = globalThis.matchMedia?.('(max-width: 40rem)').matches ? 'words' : 'table';
   /** The request that is asked about, as it was seen last. */
   #asked: Request | undefined;
+  /** Its topic's id, until that is chosen: brokers tell of the chosen one's replicas. The page may hear of it after the request. */
+  #toChoose: string | undefined;
   readonly #inquiry = new Inquiry(() => this.requestUpdate());
 
   override willUpdate(): void {
@@ -45,6 +47,11 @@ export class RequestList extends Screen {
       ({ broker, id, received }) => broker === asked.broker && id === asked.id && received === asked.received,
     );
     this.#asked = now ?? asked;
+    const topic = this.session.live.topics.find(({ id }) => id === this.#toChoose);
+    if (topic) {
+      this.#toChoose = undefined;
+      this.session.select(topic.name);
+    }
     this.#inquiry.follow(this.session);
   }
 
@@ -100,7 +107,7 @@ export class RequestList extends Screen {
       <td class="figure">${request.sent === undefined ? '' : duration(request.sent - request.received, clockStep())}</td>
       ${TIMED.map(stage => {
         const time = times[stage];
-        const words = time === undefined ? (stage === at ? text('requests.here') : '–') : duration(time, clockStep());
+        const words = stage === at ? text('requests.here') : time === undefined ? '–' : duration(time, clockStep());
         return html`<td class="figure" ?data-here=${stage === at}>${words}</td>`;
       })}
     </tr>`;
@@ -139,9 +146,7 @@ export class RequestList extends Screen {
 
   async #ask(request: Request | undefined): Promise<void> {
     this.#asked = request;
-    const topic = request && this.session.live.topics.find(({ id }) => id === topicOf(request));
-    // Brokers tell of the replicas of the chosen topic.
-    if (topic) this.session.select(topic.name);
+    this.#toChoose = request && topicOf(request);
     this.requestUpdate();
     await this.updateComplete;
     this.querySelector<HTMLElement>(request ? '#why' : '#requests-title')?.focus();
