@@ -17,6 +17,9 @@ export function whyWords(why: string): string {
 /** Fields that are true or false in the core, and numbers on the way here. */
 export const FLAGS: readonly string[] = ['expired', 'granted', 'peer', 'pre', 'recovered', 'sync'];
 
+/** Numbers that name something: they are no amounts, and have no commas. */
+const IDS = ['connection', 'io', 'producer', 'request', 'session'];
+
 export function flagWords(value: Happening[string]): string {
   return text(Number(value) === 0 ? 'word.no' : 'word.yes');
 }
@@ -26,6 +29,7 @@ export function eventWords(event: Happening, topicNames: ReadonlyMap<string, str
   const of: Record<string, Value> = {};
   for (const [field, value] of Object.entries(event))
     of[field] = typeof value === 'boolean' || FLAGS.includes(field) ? flagWords(value) : value;
+  for (const field of IDS) if (field in of) of[field] = String(of[field]);
   const topic = event['topic'];
   if (typeof topic === 'string')
     of['topic'] = topicNames.get(topic) ?? (topic === METADATA_TOPIC_ID ? '__cluster_metadata' : topic);

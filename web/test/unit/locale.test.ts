@@ -193,6 +193,11 @@ describe('what the core says', () => {
     expect(eventWords(event, new Map())).toBe('Request 1 leaves purgatory (out of time: no)');
   });
 
+  test('ids are written as tools print them, amounts as the language does', () => {
+    const event = { name: 'FetchSessionOpened', session: 1_639_835_212, partitions: 1_000 };
+    expect(eventWords(event, new Map())).toBe('Fetch session 1639835212 opened, partitions: 1,000');
+  });
+
   test('every event can be run to in the Lab', () => {
     const kinds: string[] = Object.values(KINDS).flat();
     expect([...coreEvents().keys()].filter(event => !kinds.includes(event))).toEqual([]);
