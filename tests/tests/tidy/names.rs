@@ -66,13 +66,15 @@ impl Names<'_> {
         let is_import = |text: &str| text.contains(" from '") || text.starts_with("import ");
         let is_prose = |text: &str| text.trim_start().starts_with(['*', '/']);
         for (line, text) in source.lines().filter(|(_, text)| !is_import(text) && !is_prose(text)) {
-            let words: Vec<&str> =
-                text.split(|character: char| !is_of_name(character)).filter(|word| !word.is_empty()).collect();
+            // With the character that ends each: `{ type, data }` declares nothing.
+            let words = text.split_inclusive(|character: char| !is_of_name(character));
+            let words: Vec<&str> = words.filter(|word| word.starts_with(is_of_name)).collect();
             for pair in words.windows(2) {
+                let name = pair[1].trim_end_matches(|character: char| !is_of_name(character));
                 match pair[0] {
-                    "class" | "interface" | "type" | "enum" => self.look_at(pair[1], line, Kind::Type),
-                    "function" => self.look_at(pair[1], line, Kind::Function),
-                    "const" | "let" => self.look_at(pair[1], line, Kind::Other),
+                    "class " | "interface " | "type " | "enum " => self.look_at(name, line, Kind::Type),
+                    "function " | "function*" => self.look_at(name, line, Kind::Function),
+                    "const " | "let " => self.look_at(name, line, Kind::Other),
                     _ => {}
                 }
             }
@@ -154,6 +156,7 @@ fn a_name_that_says_nothing_is_found() {
         &[1, 2, 3, 4],
     );
     expect_lines(&found("web/a.ts", "import { type AddressInfo } from 'node:net';\n// class PageInfo"), &[]);
+    expect_lines(&found("web/a.ts", "print({ type, data });\nfunction* doAll() {}\nconst { hw } = of;"), &[2, 3]);
     expect_lines(&found("a.rs", "mod utils {}\nfn process_request() {}\nimpl A { fn do_it() {} }"), &[1, 2, 3]);
     expect_lines(&found("a.rs", "struct A { hw: i64 }\nfn f(leo: i64) {\n    let partition_hwm = 1;\n}"), &[1, 2, 3]);
     expect_lines(&found("log_helper.rs", ""), &[1]);

@@ -28,8 +28,8 @@ describe('the bytes', () => {
     expect(new Set(ALL.map(({ read }) => read.kind))).toEqual(new Set(Object.keys(KINDS)));
     // It also reads what members pass to each other. Those records are compared with the console consumer's.
     for (const { read, dumped } of ALL.filter(({ dumped }) => !dumped.includes('"subscription"'))) {
-      const key = jsonOf({ type: String(KINDS[read.kind].type), data: read.key });
-      const value = read.value ? jsonOf({ ...read.value, version: String(read.value.version) }) : '<DELETE>';
+      const key = `{"type":"${KINDS[read.kind].type}","data":${jsonOf(read.key)}}`;
+      const value = read.value ? `{"version":"${read.value.version}","data":${jsonOf(read.value.fields)}}` : '<DELETE>';
       expect(`key: ${key} payload: ${value}`).toBe(dumped);
     }
   });
@@ -39,7 +39,7 @@ describe('the bytes', () => {
       if (!read.value) continue;
       const [to, values] = [new Writer(), KINDS[read.kind].values as Record<number, Type<unknown>>];
       int16.write(to, read.value.version);
-      values[read.value.version]!.write(to, read.value.data);
+      values[read.value.version]!.write(to, read.value.fields);
       expect(to.written).toEqual(value);
     }
   });
@@ -54,7 +54,7 @@ describe('the bytes', () => {
     );
     expect(readAs('OffsetCommit', COMMIT.key, value).value).toEqual({
       version: 3,
-      data: { offset: 7n, leaderEpoch: 2, metadata: '', commitTimestamp: 9n },
+      fields: { offset: 7n, leaderEpoch: 2, metadata: '', commitTimestamp: 9n },
     });
   });
 
@@ -111,7 +111,7 @@ describe('the words', () => {
     const decision: CoordinatorRecord = {
       kind: 'ConsumerGroupTargetAssignmentMember',
       key: { groupId: long, memberId: long },
-      value: { version: 0, data: { topicPartitions: [{ topicId: 'gone', partitions }] } },
+      value: { version: 0, fields: { topicPartitions: [{ topicId: 'gone', partitions }] } },
     };
     const words = decisionWords(decision, PLAIN, topics);
     expect(words).toMatch(/gone-11, …\.$/);

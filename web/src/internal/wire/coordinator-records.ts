@@ -168,7 +168,7 @@ export type KeyOf<K extends Kind> = Of<(typeof KINDS)[K]['key']>;
 export type ValueOf<K extends Kind> = Of<(typeof KINDS)[K]['values'][keyof (typeof KINDS)[K]['values']]>;
 
 export type CoordinatorRecord = {
-  [K in Kind]: { kind: K; key: KeyOf<K>; value: { version: number; data: ValueOf<K> } | null };
+  [K in Kind]: { kind: K; key: KeyOf<K>; value: { version: number; fields: ValueOf<K> } | null };
 }[Kind];
 
 /** Of those that the coordinators of this topic write. Throws a `RangeError` where the key is too short to say. */
@@ -182,7 +182,7 @@ export function readAs(kind: Kind, key: Uint8Array, value: Uint8Array | null): C
   const known: { key: Type<unknown>; values: Record<number, Type<unknown>> } = KINDS[kind];
   const versioned = (from: Reader) => {
     const version = int16.read(from);
-    return { version, data: known.values[version]?.read(from) ?? refuse('a version that is not known') };
+    return { version, fields: known.values[version]?.read(from) ?? refuse('a version that is not known') };
   };
   const read = { kind, key: known.key.read(new Reader(key.subarray(2))), value: value && versioned(new Reader(value)) };
   return read as CoordinatorRecord;

@@ -52,7 +52,8 @@ function ofKind(kind: Kind, { message: { key, value, offset } }: Received): stri
   try {
     if (key === null || kindOf(topic, key) !== kind) return undefined;
     const read = readAs(kind, key, value);
-    return jsonOf({ key: { type, data: read.key }, value: read.value });
+    const said = read.value && `{"version":${read.value.version},"data":${jsonOf(read.value.fields)}}`;
+    return `{"key":{"type":${type},"data":${jsonOf(read.key)}},"value":${said}}`;
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
     throw new Thrown(

@@ -37,22 +37,22 @@ export function decisionWords(decision: CoordinatorRecord, batch: Written['batch
       if (!value) return text('decided.offset.gone', of);
       return text(isTransactional(batch) ? 'decided.offset.pending' : 'decided.offset', {
         ...of,
-        offset: value.data.offset,
+        offset: value.fields.offset,
       });
     }
     case 'GroupMetadata':
-      return classicWords(named(decision.key.group), decision.value?.data);
+      return classicWords(named(decision.key.group), decision.value?.fields);
     case 'TransactionLog':
-      return transactionWords(named(decision.key.transactionalId), decision.value?.data);
+      return transactionWords(named(decision.key.transactionalId), decision.value?.fields);
     case 'ConsumerGroupMetadata': {
       const group = named(decision.key.groupId);
       if (!decision.value) return text('decided.group.gone', { group });
-      return text('decided.group', { group, epoch: decision.value.data.epoch });
+      return text('decided.group', { group, epoch: decision.value.fields.epoch });
     }
     case 'ConsumerGroupTargetAssignmentMetadata': {
       const group = named(decision.key.groupId);
       if (!decision.value) return text('decided.dealt.gone', { group });
-      return text('decided.dealt', { group, epoch: decision.value.data.assignmentEpoch });
+      return text('decided.dealt', { group, epoch: decision.value.fields.assignmentEpoch });
     }
     default:
       return memberWords(decision, topics);
@@ -88,15 +88,15 @@ function memberWords(decision: Extract<CoordinatorRecord, { key: { memberId: str
   switch (decision.kind) {
     case 'ConsumerGroupMemberMetadata': {
       if (!decision.value) return text('decided.member.gone', of);
-      const { subscribedTopicNames: names, subscribedTopicRegex: regex } = decision.value.data;
+      const { subscribedTopicNames: names, subscribedTopicRegex: regex } = decision.value.fields;
       return text('decided.member', { ...of, topics: listed([...(regex ? [`/${regex}/`] : []), ...names]) });
     }
     case 'ConsumerGroupTargetAssignmentMember':
       if (!decision.value) return text('decided.target.gone', of);
-      return text('decided.target', { ...of, partitions: partitionsIn(decision.value.data.topicPartitions) });
+      return text('decided.target', { ...of, partitions: partitionsIn(decision.value.fields.topicPartitions) });
     case 'ConsumerGroupCurrentMemberAssignment': {
       if (!decision.value) return text('decided.current.gone', of);
-      const { memberEpoch: epoch, assignedPartitions, partitionsPendingRevocation: revoked } = decision.value.data;
+      const { memberEpoch: epoch, assignedPartitions, partitionsPendingRevocation: revoked } = decision.value.fields;
       const has = { ...of, epoch, partitions: partitionsIn(assignedPartitions) };
       if (revoked.length === 0) return text('decided.current', has);
       return text('decided.current.revoking', { ...has, revoked: partitionsIn(revoked) });

@@ -89,5 +89,5 @@ function fields({ kind, key, value }: CoordinatorRecord) {
   return html`<h4>${text('record.key')} <code>${kind}Key</code></h4>
     <dl>${rows(key)}</dl>
     <h4>${text('record.value')} ${value ? html`<code>${kind}Value</code> v${value.version}` : text('produce.tombstone')}</h4>
-    ${value ? html`<dl>${rows(value.data)}</dl>` : nothing}`;
+    ${value ? html`<dl>${rows(value.fields)}</dl>` : nothing}`;
 }
