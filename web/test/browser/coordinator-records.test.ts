@@ -74,6 +74,21 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
       await search('');
     });
 
+  test('a row names its topics as the page knows them now, not as when it was drawn', async () => {
+    await tab.driver.resize(1280, 844);
+    await tab.choose('#language', 'en');
+    await tab.choose('#topic', '__consumer_offsets');
+    const id = await tab.look<string>(`const { cluster } = ottla;
+      await cluster.createTopic({ name: 'brief', partitions: 1 });
+      const reader = new cluster.client.Kafka({ clientId: 'web' }).consumer({ groupId: 'g', config: { 'group.protocol': 'consumer' } });
+      await reader.subscribe({ topics: ['brief'] });
+      void reader.run({ eachMessage: async () => {} });
+      return (await cluster.topics()).find(({ name }) => name === 'brief').id;`);
+    await tab.has('.record-table .decided', 'is to read brief-0');
+    await tab.look(`await ottla.cluster.deleteTopic('brief')`);
+    await tab.has('.record-table .decided', `is to read ${id}-0`);
+  });
+
   test('the console prints them with Kafka’s formatter', async () => {
     await tab.driver.resize(1280, 844);
     await tab.show('console');

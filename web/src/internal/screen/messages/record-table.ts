@@ -208,9 +208,11 @@ export class RecordTable extends Screen {
     const selected = this.session.inspected;
     const records = this.#rows.drawn;
     const focusable = records.find(read => isSame(read, selected)) ?? records[0];
+    // Coordinators write ids of topics, and the page may hear of a new one after its record.
+    const named = this.#topic?.isInternal && this.session.live.topics.map(({ id }) => id).join();
     const row = (read: ReadRecord) => {
       const [isSelected, isFocusable] = [isSame(read, selected), read === focusable];
-      return guard([read, isSelected, isFocusable, language()], () => this.#row(read, isSelected, isFocusable));
+      return guard([read, isSelected, isFocusable, language(), named], () => this.#row(read, isSelected, isFocusable));
     };
     return html`<div class="scroll tall" @scroll=${this.#onScroll}>
       <table class="record-table" role="grid" aria-labelledby="records-title" @keydown=${this.#onKey}>
