@@ -267,6 +267,6 @@ export function containing(
     (typeof content === 'string' ? content : decoder.decode(content)).toLowerCase().includes(wanted);
   return read => {
     const { key, value, headers } = read.record;
-    return has(key) || has(value) || headers.flat().some(has) || has(wordsFor?.(read) ?? null);
+    return has(key) || has(value) || headers.some(header => header.some(has)) || has(wordsFor?.(read) ?? null);
   };
 }

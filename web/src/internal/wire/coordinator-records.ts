@@ -29,7 +29,7 @@ import {
 } from './types.js';
 
 export const OFFSETS = '__consumer_offsets';
-export const TRANSACTIONS = '__transaction_state';
+const TRANSACTIONS = '__transaction_state';
 
 /** By their numbers. */
 const STATUSES = ['Empty', 'Ongoing', 'PrepareCommit', 'PrepareAbort', 'CompleteCommit', 'CompleteAbort'] as const;
@@ -164,7 +164,7 @@ export const KINDS = {
 } as const;
 
 export type Kind = keyof typeof KINDS;
-export type KeyOf<K extends Kind> = Of<(typeof KINDS)[K]['key']>;
+type KeyOf<K extends Kind> = Of<(typeof KINDS)[K]['key']>;
 export type ValueOf<K extends Kind> = Of<(typeof KINDS)[K]['values'][keyof (typeof KINDS)[K]['values']]>;
 
 export type CoordinatorRecord = {

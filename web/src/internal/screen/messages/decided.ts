@@ -5,10 +5,10 @@ import { isTransactional, markerOf } from '../../marker.js';
 import { plainText } from '../../visible.js';
 import { kindOf, readAs, type CoordinatorRecord, type ValueOf } from '../../wire/coordinator-records.js';
 import type { Batch, StoredRecord, Topic } from '../../../public/types.js';
+import { listed } from './listed.js';
 
-/** Clients choose the names, and how many there are. */
+/** Clients choose the names. */
 const NAME_MAX = 80;
-const LISTED_MAX = 12;
 
 type Written = { batch: Pick<Batch, 'attributes'>; record: Pick<StoredRecord, 'key' | 'value'> };
 type Topics = readonly Pick<Topic, 'id' | 'name'>[];
@@ -68,7 +68,7 @@ function classicWords(group: string, value: ValueOf<'GroupMetadata'> | undefined
 
 function transactionWords(id: string, value: ValueOf<'TransactionLog'> | undefined): string {
   if (!value) return text('decided.transaction.gone', { id });
-  const partitions = listed(
+  const partitions = namesOf(
     (value.transactionPartitions ?? []).flatMap(({ topic, partitionIds }) => partitionIds.map(at => `${topic}-${at}`)),
   );
   // An id is no amount, and has no commas.
@@ -79,7 +79,7 @@ function transactionWords(id: string, value: ValueOf<'TransactionLog'> | undefin
 function memberWords(decision: Extract<CoordinatorRecord, { key: { memberId: string } }>, topics: Topics): string {
   const of = { group: named(decision.key.groupId), member: named(decision.key.memberId) };
   const partitionsIn = (all: readonly { topicId: string; partitions: number[] }[]) =>
-    listed(
+    namesOf(
       all.flatMap(({ topicId, partitions }) => {
         const topic = topics.find(({ id }) => id === topicId)?.name ?? topicId;
         return partitions.map(at => `${topic}-${at}`);
@@ -89,7 +89,7 @@ function memberWords(decision: Extract<CoordinatorRecord, { key: { memberId: str
     case 'ConsumerGroupMemberMetadata': {
       if (!decision.value) return text('decided.member.gone', of);
       const { subscribedTopicNames: names, subscribedTopicRegex: regex } = decision.value.fields;
-      return text('decided.member', { ...of, topics: listed([...(regex ? [`/${regex}/`] : []), ...names]) });
+      return text('decided.member', { ...of, topics: namesOf([...(regex ? [`/${regex}/`] : []), ...names]) });
     }
     case 'ConsumerGroupTargetAssignmentMember':
       if (!decision.value) return text('decided.target.gone', of);
@@ -106,9 +106,4 @@ function memberWords(decision: Extract<CoordinatorRecord, { key: { memberId: str
 
 const named = (name: string) => plainText(name, NAME_MAX);
 
-function listed(names: readonly string[]): string {
-  if (names.length === 0) return text('decided.nothing');
-  return [...names.slice(0, LISTED_MAX).map(named), ...(names.length > LISTED_MAX ? ['…'] : [])].join(
-    text('list.comma'),
-  );
-}
+const namesOf = (names: readonly string[]) => (names.length === 0 ? text('decided.nothing') : listed(names, named));

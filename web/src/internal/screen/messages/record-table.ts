@@ -24,13 +24,12 @@ import { guardComposition, Screen, showBelow } from '../screen.js';
 import { decisionIn, decisionWords } from './decided.js';
 import { HEADERS_IN_CELL_MAX, moreHeaders } from './headers.js';
 import { leaderless, leadership } from './leaders.js';
+import { listed } from './listed.js';
 import { Rows } from './rows.js';
 
 const STARTS = ['newest', 'oldest', 'offset', 'time'] as const;
 const CONTENTS = ['key', 'value', 'headers'] as const;
 const CELL_MAX = 160;
-/** So many partitions without a leader are named. */
-const NAMED_MAX = 12;
 
 export class RecordTable extends Screen {
   #topic: Topic | undefined;
@@ -138,9 +137,7 @@ export class RecordTable extends Screen {
   #leaderless() {
     const { length: count } = this.#leftOut;
     if (count === 0) return nothing;
-    const partitions = [...this.#leftOut.slice(0, NAMED_MAX), ...(count > NAMED_MAX ? ['…'] : [])].join(
-      text('list.comma'),
-    );
+    const partitions = listed(this.#leftOut, String);
     return html`<p class="absent" role="status">${text('records.leaderless', { count, partitions })}</p>`;
   }
 
