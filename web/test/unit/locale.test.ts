@@ -13,7 +13,7 @@ import { KINDS } from '../../src/internal/lab/kinds.js';
 import { configsEn } from '../../src/internal/locale/configs/en.js';
 import sourcesZhHans from '../../src/internal/locale/fidelity/sources.zh-Hans.json';
 import { FACTS } from '../../src/internal/screen/fidelity/facts.js';
-import { RETRIABLE } from '../../src/internal/screen/request-path/refusal.js';
+import { RETRIABLE } from '../../src/internal/wire/errors.js';
 import {
   addWords,
   preferredLanguage,

@@ -80,6 +80,12 @@ function successor({ standings, partition: { inSync } }: Asked): Cause[] {
   return inSync.length > 1 ? [cause('replaced')] : [];
 }
 
+/** What becomes of a replica in sync that stays behind: only a controller with its voters takes it off the list. */
+function prospect(standings: readonly BrokerStanding[]): Cause {
+  const voting = noController(standings);
+  return voting.key === 'no-majority' || controllerOf(standings) === undefined ? voting : cause('leaves');
+}
+
 function noController(standings: readonly BrokerStanding[]): Cause {
   const voters = spokesman(standings)?.quorum?.voters ?? standings.map(({ id }) => id);
   const up = voters.filter(id => standings.some(standing => standing.id === id && standing.state === 'serving'));
@@ -104,10 +110,8 @@ function watermark(asked: Asked, leader: BrokerStanding): Cause {
     if (broker.id === leader.id || !partition.inSync.includes(broker.id)) continue;
     if (replica && replica.logEnd >= logEnd && broker.state !== 'down') continue;
     const trouble = brokerTrouble(standings, broker, leader.id);
-    // What is late comes. Only a controller takes a replica off the list.
-    const voting = noController(standings);
-    const next = voting.key === 'no-majority' || controllerOf(standings) === undefined ? voting : cause('leaves');
-    const then = trouble?.key === 'late' ? [] : [next];
+    // What is late comes.
+    const then = trouble?.key === 'late' ? [] : [prospect(standings)];
     const why = trouble ? [trouble, ...then] : [cause('fetching')];
     const end = replica?.logEnd ?? 0;
     const fetched = made(asked.past(broker.id, 'BatchesReplicated'), 'to', end);
