@@ -45,9 +45,11 @@ const FETCH_BYTES = 1 << 20;
 const FIRST_FETCH_BYTES = 1 << 14;
 /** A read gives up after so many fetches to a partition, whatever the broker answers. Each record may take one. */
 const FETCHES_MAX = 128;
-/** How long a broker is asked to wait for records, all its partitions together: answers come in the order of the questions. */
+/** Fetches that wait side by side: each answer may take `KEPT_BYTES_MAX`, and the client has so many connections to a broker for them. */
+const FOLLOWED_AT_ONCE = 8;
+/** How long a broker is asked to wait for records, and how long where other partitions wait for their turn. */
 const FOLLOW_WAIT_MS = 2_000;
-const FOLLOW_WAIT_MIN_MS = 250;
+const TURN_MS = 250;
 
 export interface Read {
   /** As many as are `foremost`: the newest first from 'newest', otherwise the oldest first. */
@@ -114,32 +116,36 @@ function unpackedBytes(batch: Batch): number {
 }
 
 /**
- * Waits at the end of each partition, a parked Fetch each, and hands over what arrives, with how many were looked at.
+ * Waits at the end of the partitions with parked Fetches, and hands over what arrives, with how many were looked at.
  * Ends when `signal` says so or a fetch fails; then it rejects with that error.
+ *
+ * Where there are more partitions than Fetches they take turns. `watermarks`: of those whose leader serves, as last heard.
  */
 export async function follow(
   reading: Reading,
-  ends: Map<number, bigint>,
+  ends: ReadonlyMap<number, bigint>,
+  watermarks: () => ReadonlyMap<number, number>,
   onRecords: (records: ReadRecord[], seen: number) => void,
 ): Promise<void> {
-  await Promise.all(
-    reading.partitions.map(async partition => {
-      let offset = ends.get(partition) ?? 0n;
-      const maxWaitMs = Math.max(FOLLOW_WAIT_MIN_MS, Math.floor(FOLLOW_WAIT_MS / sharing(reading, partition)));
-      while (!reading.signal.aborted) {
-        const records = await fetchFrom(reading, partition, offset, { maxWaitMs });
-        if (reading.signal.aborted || records === undefined) continue;
-        offset = records.next;
-        if (records.count > 0) onRecords(records.records, records.count);
-      }
-    }),
-  );
+  const line = reading.partitions.map(partition => ({ partition, offset: ends.get(partition) ?? 0n }));
+  const maxWaitMs = line.length > FOLLOWED_AT_ONCE ? TURN_MS : FOLLOW_WAIT_MS;
+  const takeTurns = async () => {
+    while (!reading.signal.aborted) {
+      const { partition, offset } = line.splice(nextIn(line, watermarks()), 1)[0]!;
+      const fetched = await fetchFrom(reading, partition, offset, { maxWaitMs });
+      line.push({ partition, offset: fetched?.next ?? offset });
+      if (fetched?.count && !reading.signal.aborted) onRecords(fetched.records, fetched.count);
+    }
+  };
+  await Promise.all(Array.from({ length: Math.min(line.length, FOLLOWED_AT_ONCE) }, takeTurns));
 }
 
-/** How many of the partitions have the same leader. */
-function sharing({ topic, partitions }: Reading, partition: number): number {
-  const leaderOf = (id: number) => topic.partitions.find(known => known.partition === id)?.leader;
-  return partitions.filter(other => leaderOf(other) === leaderOf(partition)).length;
+/** The first that is known to have more. One whose leader is away would keep its Fetch from the others until there is a new one. */
+function nextIn(line: readonly RecordPlace[], watermarks: ReadonlyMap<number, number>): number {
+  const behind = line.findIndex(({ partition, offset }) => offset < (watermarks.get(partition) ?? 0));
+  if (behind >= 0) return behind;
+  const led = line.findIndex(({ partition }) => watermarks.has(partition));
+  return Math.max(led, 0);
 }
 
 /**

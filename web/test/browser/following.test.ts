@@ -67,6 +67,26 @@ describe.each(BROWSERS)('in %s', (browserName, startBrowser) => {
     await write(1);
   });
 
+  test('of many partitions a few are waited at, and no record of any is missed', async () => {
+    await tab.look(`await ottla.cluster.createTopic({ name: 'wide', partitions: 30 })`);
+    await tab.has('#topic option', 'wide');
+    await tab.look(`const { cluster } = ottla;
+      const fetch = cluster.fetch.bind(cluster);
+      globalThis.fetches = { now: 0, most: 0 };
+      cluster.fetch = request => {
+        if (request.topic !== 'wide') return fetch(request);
+        fetches.most = Math.max(fetches.most, ++fetches.now);
+        return fetch(request).finally(() => fetches.now--);
+      };`);
+    await tab.choose('#topic', 'wide');
+    await tab.has('.records .card-bar', '0 records, following');
+    await tab.look(`for (let partition = 29; partition >= 0; partition--)
+      await ottla.cluster.produce({ topic: 'wide', partition, records: [{ value: 'to ' + partition }] });`);
+    await tab.has('.records .card-bar', '30 records, following');
+    expect(await tab.look(`delete ottla.cluster.fetch; return fetches.most`)).toBe(8);
+    await tab.choose('#topic', 'orders');
+  });
+
   // No other browser tells how many nodes it keeps.
   if (browserName === 'chromium')
     test('a screen with radio buttons that was left is let go', async () => {

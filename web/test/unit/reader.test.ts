@@ -73,13 +73,15 @@ describe('one read', () => {
   });
 });
 
+const unheard = () => new Map<number, number>();
+
 test('following hands over what arrives, once, and ends when it is told to', async () => {
   const reading = await topicOf(2, 1);
   const stop = new AbortController();
   const seen: string[] = [];
   const { ends } = await read(reading, { from: 'newest' });
   const arrived = new Promise<void>(all => {
-    void follow({ ...reading, signal: stop.signal }, ends, records => {
+    void follow({ ...reading, signal: stop.signal }, ends, unheard, records => {
       seen.push(...values(records));
       if (seen.length === 2) all();
     }).catch(() => undefined);
@@ -90,6 +92,42 @@ test('following hands over what arrives, once, and ends when it is told to', asy
   stop.abort();
   await reading.cluster.produce({ topic: 't', partition: 0, records: [{ value: 'z' }] });
   expect(seen.sort()).toEqual(['x', 'y']);
+});
+
+/** Follows 40 empty partitions. Each Fetch waits until `answer` ends the oldest, with nothing. */
+async function followingMany(watermarks: () => Map<number, number>) {
+  const reading = await topicOf(40, 0);
+  const waiting: { partition: number; end(): void }[] = [];
+  reading.cluster.fetch = ({ partition }) =>
+    new Promise(told => waiting.push({ partition, end: () => told({ batches: [], highWatermark: 0n, logStart: 0n }) }));
+  void follow(reading, new Map(), watermarks, () => {});
+  return {
+    asked: () => waiting.map(({ partition }) => partition),
+    async answer(count: number) {
+      for (const { end } of waiting.splice(0, count)) end();
+      await new Promise(later => setTimeout(later));
+    },
+  };
+}
+
+test('many partitions take turns at eight Fetches', async () => {
+  const { asked, answer } = await followingMany(unheard);
+  const turns: number[] = [];
+  for (let round = 0; round < 6; round++) {
+    expect(asked()).toHaveLength(8);
+    turns.push(...asked());
+    await answer(8);
+  }
+  expect(turns).toEqual(Array.from({ length: 48 }, (_, turn) => turn % 40));
+});
+
+test('one that is known to have more goes first, and one whose leader is away is passed over', async () => {
+  const watermarks = new Map(Array.from({ length: 20 }, (_, half) => [2 * half, 0]));
+  const { asked, answer } = await followingMany(() => watermarks);
+  expect(asked()).toEqual([0, 2, 4, 6, 8, 10, 12, 14]);
+  watermarks.set(36, 1);
+  await answer(2);
+  expect(asked().slice(6)).toEqual([36, 16]);
 });
 
 test('of a record that is not there it is known why', async () => {

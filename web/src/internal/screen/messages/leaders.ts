@@ -10,6 +10,14 @@ export function leaderless({ partitions }: Topic, standings: Standings): number[
   return partitions.filter(({ leader }) => leader < 0 || isDown(leader)).map(({ partition }) => partition);
 }
 
+/** By partition, as its leader has it. One whose leader does not serve has none. */
+export function watermarks(topic: Pick<Topic, 'id'>, standings: readonly BrokerStanding[]): Map<number, number> {
+  const led = standings.flatMap(({ id, state, partitions }) =>
+    state === 'serving' ? partitions.filter(({ topicId, leader }) => topicId === topic.id && leader === id) : [],
+  );
+  return new Map(led.map(({ partition, highWatermark }) => [partition, highWatermark]));
+}
+
 /** Is another whenever a read that has failed may succeed. */
 export function leadership({ partitions }: Topic, standings: Standings): string {
   const serving = standings.filter(({ state }) => state === 'serving').map(({ id }) => id);

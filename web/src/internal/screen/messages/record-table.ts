@@ -23,7 +23,7 @@ import { rolling } from '../rolling.js';
 import { guardComposition, Screen, showBelow } from '../screen.js';
 import { decisionIn, decisionWords } from './decided.js';
 import { HEADERS_IN_CELL_MAX, moreHeaders } from './headers.js';
-import { leaderless, leadership } from './leaders.js';
+import { leaderless, leadership, watermarks } from './leaders.js';
 import { listed } from './listed.js';
 import { Rows } from './rows.js';
 
@@ -330,7 +330,8 @@ export class RecordTable extends Screen {
       this.#seen = seen;
       this.#isReading = false;
       this.requestUpdate();
-      if (this.#from === 'newest' && this.#isFollowing) await follow(reading, ends, this.#onRecords);
+      const heard = () => watermarks(reading.topic, this.session.live.standings);
+      if (this.#from === 'newest' && this.#isFollowing) await follow(reading, ends, heard, this.#onRecords);
     } catch (error) {
       if (stop.signal.aborted) return;
       this.#failure = failureOf(error);
