@@ -10,8 +10,18 @@ import { oneTab } from './drive/site.js';
 import type { Tab } from './drive/tab.js';
 
 const WORDS = {
-  en: { offset: 'Group shop goes on in orders-0 at offset 1, if the transaction', prepared: 'Markers go to' },
-  'zh-Hans': { offset: '事务提交，组 shop 将从位移 1 继续读取 orders-0', prepared: '标记将写入' },
+  en: {
+    offset: 'Group shop goes on in orders-0 at offset 1, if the transaction',
+    prepared: 'Markers go to',
+    kind: 'transaction state',
+    tombstone: 'gone: subscription',
+  },
+  'zh-Hans': {
+    offset: '事务提交，组 shop 将从位移 1 继续读取 orders-0',
+    prepared: '标记将写入',
+    kind: '事务状态',
+    tombstone: '删除：订阅',
+  },
 };
 
 describe.each(BROWSERS)('in %s', (_, startBrowser) => {
@@ -56,22 +66,30 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
       await tab.choose('#language', language);
       await tab.choose('#theme', theme);
       await tab.choose('#topic', '__consumer_offsets');
-      await tab.has('.record-table .decided', WORDS[language].offset);
+      await tab.has('.record-table .decision', WORDS[language].offset);
       expect(await tab.look(`return root.querySelectorAll('.record-table .value').length`)).toBe(0);
       await tab.screenshot(`coordinator-offsets-${language}`);
 
       await tab.choose('#topic', '__transaction_state');
-      await tab.has('.record-table .decided', 'CompleteCommit');
+      await tab.has('.record-table .decision', 'CompleteCommit');
       await search(WORDS[language].prepared);
       await tab.until('one row', `return root.querySelectorAll('.record-table tbody tr').length === 1`);
       await tab.tabTo('.record-table tbody tr');
       await tab.driver.press('Enter');
-      await tab.has('.record .decided', 'PrepareCommit');
+      await tab.has('.record .decision', 'PrepareCommit');
       await tab.has('.record dd', '[{"topic":"__consumer_offsets","partitionIds":[');
       expect(await violations(tab)).toEqual([]);
       expect(await cutOff(tab, 'pre')).toEqual([]);
       await tab.screenshot(`coordinator-transaction-${language}`);
       await search('');
+
+      await tab.show('cluster');
+      await tab.has('.last .value', WORDS[language].kind);
+      await tab.choose('#topic', '__consumer_offsets');
+      await tab.has('.last .value', WORDS[language].tombstone);
+      expect(await violations(tab)).toEqual([]);
+      await tab.screenshot(`coordinator-cells-${language}`);
+      await tab.show('messages');
     });
 
   test('a row names its topics as the page knows them now, not as when it was drawn', async () => {
@@ -84,9 +102,9 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
       await reader.subscribe({ topics: ['brief'] });
       void reader.run({ eachMessage: async () => {} });
       return (await cluster.topics()).find(({ name }) => name === 'brief').id;`);
-    await tab.has('.record-table .decided', 'is to read brief-0');
+    await tab.has('.record-table .decision', 'is to read brief-0');
     await tab.look(`await ottla.cluster.deleteTopic('brief')`);
-    await tab.has('.record-table .decided', `is to read ${id}-0`);
+    await tab.has('.record-table .decision', `is to read ${id}-0`);
   });
 
   test('the console prints them with Kafka’s formatter', async () => {

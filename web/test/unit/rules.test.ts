@@ -32,6 +32,14 @@ test('the focus is always visible, and no style comes from elsewhere', () => {
     expect([name, /outline:\s*(none|0)|@import|url\(/.test(source)]).toEqual([name, false]);
 });
 
+/** A screen's sheet stays when the screen is left, and would style whatever has the name on the next one. */
+test('no two sheets beside the base style a class by its name alone', () => {
+  const sheets = files('src', '.css').filter(({ name }) => name !== 'base.css');
+  const styled = sheets.flatMap(({ source }) => [...new Set(source.match(/(?<=^ *)\.[\w-]+(?= *[{,])/gm))]);
+  expect(styled.length).toBeGreaterThan(100);
+  expect(styled.filter((name, at) => styled.indexOf(name) < at)).toEqual([]);
+});
+
 test('the page names no other host', () => {
   const shipped = [
     ...files('src', '.ts'),

@@ -3,6 +3,7 @@
 import { readBatch, type BatchView } from '../batch.js';
 import { markerOf, type Marker } from '../marker.js';
 import { api } from './apis.js';
+import { kindOf, type Kind } from './coordinator-records.js';
 import { array, int16, int32, int64, int8, nullableArray, nullableBytes, string, struct } from './types.js';
 
 export const Fetch = api(
@@ -64,14 +65,14 @@ export function from(partition: number, offset: number, partitionMaxBytes: numbe
   return { partition, fetchOffset: BigInt(offset), partitionMaxBytes, ...nowhere };
 }
 
-/** What a log has at an offset: a record's value, or the beginning of a long one, or why there is none to show. */
-export type Held = Uint8Array | null | Marker | 'compressed' | 'compacted';
+/** What a log has at an offset: a record's value or its beginning, the kind of a coordinator's record, or why there is none to show. */
+export type Held = Uint8Array | null | { kind: Kind; isTombstone: boolean } | Marker | 'compressed' | 'compacted';
 
 /** Of a value, in bytes: answers are not kept for the few words that are shown of them. */
 const KEPT = 256;
 
 /** Each offset from `first` on and before `end`, as far as the whole batches among `records` reach. */
-export function heldIn(records: Uint8Array, first: number, end: number): Map<number, Held> {
+export function heldIn(topic: string, records: Uint8Array, first: number, end: number): Map<number, Held> {
   const held = new Map<number, Held>();
   const view = new DataView(records.buffer, records.byteOffset, records.byteLength);
   for (let at = 0, next = first; at + 12 <= records.length && next < end;) {
@@ -80,7 +81,7 @@ export function heldIn(records: Uint8Array, first: number, end: number): Map<num
     const batch = readBatch(records.subarray(at, behind));
     if (!batch.isCrcRight) break;
     const base = Number(view.getBigInt64(at));
-    const found = recordsOf(batch, base, view.getInt16(at + 21));
+    const found = recordsOf(topic, batch, base, view.getInt16(at + 21));
     // Only compaction leaves offsets out, between batches and within them.
     for (const last = base + view.getInt32(at + 23); next <= last && next < end; next++) {
       const isPacked = batch.isCompressed && batch.records > 0 && next >= base;
@@ -92,15 +93,19 @@ export function heldIn(records: Uint8Array, first: number, end: number): Map<num
   return held;
 }
 
-function recordsOf({ fields }: BatchView, base: number, attributes: number): Map<number, Held> {
+function recordsOf(topic: string, { fields }: BatchView, base: number, attributes: number): Map<number, Held> {
   const found = new Map<number, Held>();
   let offset = base;
   let key: Uint8Array | null = null;
+  const held = (value: Uint8Array | null): Held => {
+    const kind = key && key.length > 1 && kindOf(topic, key);
+    return markerOf({ attributes }, { key }) ?? (kind ? { kind, isTombstone: value === null } : value);
+  };
   for (const { name, value, content } of fields) {
     if (name === 'offsetDelta') [offset, key] = [base + Number(value), null];
     if (name === 'key' && content) key = content;
-    if (name === 'valueLength') found.set(offset, value === '-1' ? null : new Uint8Array());
-    if (name === 'value' && content) found.set(offset, markerOf({ attributes }, { key }) ?? content);
+    if (name === 'valueLength') found.set(offset, held(value === '-1' ? null : new Uint8Array()));
+    if (name === 'value' && content) found.set(offset, held(content));
   }
   return found;
 }

@@ -101,6 +101,7 @@ export class ReplicaRecords {
       isMoving = false;
       for (const replica of asked)
         for (const [offset, held] of heldIn(
+          replica.topic,
           told.get(replica.partition) ?? NO_BYTES,
           next(replica),
           replica.highWatermark,

@@ -104,9 +104,10 @@ export function lastRecords(
 }
 
 function heldWords(held: Held | 'unknown'): TemplateResult {
-  return typeof held === 'string'
-    ? html`<span class="none">${text(`cluster.held.${held}`)}</span>`
-    : content(held, VALUE_MAX);
+  if (typeof held === 'string') return html`<span class="none">${text(`cluster.held.${held}`)}</span>`;
+  if (held === null || held instanceof Uint8Array) return content(held, VALUE_MAX);
+  const what = text(`cluster.held.${held.kind}`);
+  return html`<span class="none">${held.isTombstone ? text('cluster.held.tombstone', { what }) : what}</span>`;
 }
 
 function cell(offset: number, { logStart, highWatermark, logEnd }: Ends): string {

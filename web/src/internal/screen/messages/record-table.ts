@@ -258,7 +258,7 @@ export class RecordTable extends Screen {
   #contents(read: ReadRecord) {
     const { batch, record } = read;
     const sentence = this.#sentence(read);
-    if (sentence) return html`<td role="gridcell" colspan="3" class="decided">${sentence}</td>`;
+    if (sentence) return html`<td role="gridcell" colspan="3" class="decision">${sentence}</td>`;
     const marker = markerOf(batch, record);
     if (marker)
       return html`<td role="gridcell" colspan="3" class="quiet-words">${text(`record.marker.${marker}`)}</td>`;

@@ -50,7 +50,7 @@ export class RecordView extends Screen {
     const { selectedTopic, live } = this.session;
     const decision = selectedTopic && decisionIn(selectedTopic, read);
     if (decision)
-      return html`<p class="decided">${decisionWords(decision, batch, live.topics)}</p>
+      return html`<p class="decision">${decisionWords(decision, batch, live.topics)}</p>
         ${fields(decision)}`;
     const marker = markerOf(batch, record);
     if (marker) return html`<p>${text(`record.marker.${marker}`)}</p>`;
