@@ -13,6 +13,11 @@ use crate::{
 /// Longest value that is kept, as in Kafka.
 const VALUE_BYTES_MAX: usize = i16::MAX as usize;
 
+/// All values of one resource together (P3): a number may have 32 KiB of zeros in front. Unpadded they take less than half of this,
+/// but for a topic's two lists of throttled replicas, in which each partition may have 30 of them.
+const VALUES_BYTES_MAX: usize = 2_048;
+const VALUES_BYTES_OF_PARTITION: usize = 512;
+
 /// Anybody can make up a group: none gets configs once so many resources have some, nor one of a longer id (P3).
 const CONFIGURED_MAX: usize = 10_000;
 const GROUP_ID_BYTES_MAX: usize = 1_000;
@@ -74,6 +79,24 @@ pub(super) fn checked_topic_config(
     Ok(config)
 }
 
+/// Whether a resource of so many partitions may keep these values. What had more `before` may be edited while it does not grow.
+///
+/// # Errors
+/// `PolicyViolation`.
+pub(super) fn check_size(
+    before: &SortedMap<String, String>,
+    wanted: &SortedMap<String, String>,
+    partitions: i32,
+) -> Result<(), Refused> {
+    let bytes = |values: &SortedMap<String, String>| values.values().map(String::len).sum::<usize>();
+    let bytes_max = VALUES_BYTES_MAX + VALUES_BYTES_OF_PARTITION * partitions as usize;
+    if bytes(wanted) <= bytes_max.max(bytes(before)) {
+        return Ok(());
+    }
+    let why = format!("The values of these configs may have {bytes_max} bytes together.");
+    Err(Refused::new(ErrorCode::PolicyViolation, why))
+}
+
 pub(super) fn broker_config(
     started: &BrokerConfig,
     overrides: &SortedMap<String, String>,
@@ -90,16 +113,17 @@ pub(super) fn broker_config(
 /// A topic's own configs after the edits, if it can have them.
 pub(super) fn edited_topic(
     default: TopicConfig,
-    overrides: &SortedMap<String, String>,
+    (partitions, overrides): (i32, &SortedMap<String, String>),
     edits: &[ConfigEdit],
 ) -> Result<SortedMap<String, String>, Refused> {
     let row = |name: &str| {
         let inert = || InertConfig::row(name).map(|row| (row.kind, row.default));
         TopicConfig::row(name).map(|row| (row.kind, row.default)).or_else(inert)
     };
-    let overrides = edited(overrides, edits, "topic", row)?;
-    checked_topic_config(default, &overrides)?;
-    Ok(overrides)
+    let wanted = edited(overrides, edits, "topic", row)?;
+    checked_topic_config(default, &wanted)?;
+    check_size(overrides, &wanted, partitions)?;
+    Ok(wanted)
 }
 
 /// A broker's own configs after the edits, if it can have them.
@@ -115,10 +139,10 @@ pub(super) fn edited_broker(
         let why = format!("Cannot update these configs dynamically: [{}]", edit.name);
         return Err(Refused::new(ErrorCode::InvalidRequest, why));
     }
-    let overrides =
-        edited(overrides, edits, "broker", |name| BrokerConfig::row(name).map(|row| (row.kind, row.default)))?;
-    broker_config(started, &overrides)?;
-    Ok(overrides)
+    let wanted = edited(overrides, edits, "broker", |name| BrokerConfig::row(name).map(|row| (row.kind, row.default)))?;
+    broker_config(started, &wanted)?;
+    check_size(overrides, &wanted, 0)?;
+    Ok(wanted)
 }
 
 /// What a group goes by. A broker may have been started with other bounds since it was set, and may not know all of it.
@@ -162,6 +186,7 @@ pub(super) fn edited_group(
             format!("Configs are kept of {CONFIGURED_MAX} groups, whose ids have {GROUP_ID_BYTES_MAX} bytes at most.");
         return Err(Refused::new(ErrorCode::PolicyViolation, why));
     }
+    check_size(overrides, &wanted, 0)?;
     Ok(wanted)
 }
 

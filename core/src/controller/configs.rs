@@ -90,11 +90,11 @@ impl Draft<'_> {
             return Err(Refused::new(ErrorCode::InvalidRequest, "Default topic resources are not allowed."));
         }
         check_topic_name(topic)?;
-        if self.image.topic_named(topic).is_none() {
+        let Some(found) = self.image.topic_named(topic) else {
             let why = format!("The topic '{topic}' does not exist.");
             return Err(Refused::new(ErrorCode::UnknownTopicOrPartition, why));
-        }
-        edited_topic(TopicConfig::of_broker(self.broker_config()), current, edits)
+        };
+        edited_topic(TopicConfig::of_broker(self.broker_config()), (found.count(), current), edits)
     }
 
     fn edited_broker(

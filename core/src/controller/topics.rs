@@ -5,7 +5,7 @@ use std::sync::Arc;
 use super::{
     Controller, Decision,
     catalog::{NewTopic, Refused, check_topic_name},
-    config_edit::checked_topic_config,
+    config_edit::{check_size, checked_topic_config},
     draft::Draft,
     image::{PartitionRegistration, Topics},
     partitions::{check_assignment, check_numbered, new_partition},
@@ -68,6 +68,7 @@ impl Draft<'_> {
         let config = checked_topic_config(TopicConfig::of_broker(self.broker_config()), &new.overrides)?;
         let partitions = self.planned(rng, new)?;
         self.check_room(1, partitions.len() as i32, is_internal(&new.name))?;
+        check_size(&SortedMap::new(), &new.overrides, partitions.len() as i32)?;
         self.check_batch(1 + new.overrides.len() + partitions.len())?;
         let id = unused_id(rng, self.image.topics());
         let created = CreatedTopic {

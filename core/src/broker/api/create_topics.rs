@@ -17,6 +17,7 @@
 //! - With a timeout of 0 the topic is created all the same; Kafka creates nothing.
 //! - Of two new names that make the same metric the second is refused in one request too.
 //! - A partition has 30 replicas at most, with those that a move brings; beyond them it is POLICY_VIOLATION.
+//! - The values of a topic's configs may have 2 KiB together, and 512 bytes more for each partition; beyond them it is POLICY_VIOLATION.
 //! - A cluster holds 4,000 topics and 10,000 partitions at most; beyond them it is POLICY_VIOLATION.
 
 use kafka_wire::{

@@ -19,6 +19,7 @@
 //! - `errors.deadletterqueue.group.enable` is INVALID_CONFIG.
 //! - Client metrics and loggers have no configs: INVALID_REQUEST. A group has its session timeout and its heartbeat interval.
 //! - Of 10,000 groups at most configs are kept, and of none whose id has more than 1,000 bytes: POLICY_VIOLATION.
+//! - The values of one resource's configs may have 2 KiB together, a topic's 512 bytes more for each partition: POLICY_VIOLATION.
 //! - Segments and the cleaner's buffer may be smaller than Kafka's 1 MiB, and `log.retention.ms` may be 0.
 //! - Threads go to any number at once, up to 10,000 for IO and 1,000 for the network; Kafka's are at most doubled or halved.
 //! - Empty items of `cleanup.policy` are passed over, where Kafka refuses them. As a ratio, floating point's "not a number"

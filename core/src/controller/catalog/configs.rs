@@ -42,7 +42,7 @@ impl Catalog {
             || Refused::new(ErrorCode::UnknownTopicOrPartition, format!("The topic '{topic}' does not exist."));
         check_topic_name(topic)?;
         let topic = self.topic_named(topic).ok_or_else(unknown)?;
-        edited_topic(self.topic_config_default(), &topic.overrides, edits)
+        edited_topic(self.topic_config_default(), (topic.partitions, &topic.overrides), edits)
     }
 
     pub fn configure_topic(&mut self, topic: &str, edits: &[ConfigEdit]) -> Result<Vec<Change>, Refused> {

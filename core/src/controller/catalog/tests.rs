@@ -142,6 +142,29 @@ fn a_group_keeps_its_configs_over_a_restart_within_the_bounds_that_hold_then() {
 }
 
 #[test]
+fn values_that_have_no_room_are_refused_and_those_of_an_earlier_build_may_shrink() {
+    let padded = |bytes| format!("{:0>bytes$}", 5);
+    let overrides: SortedMap<_, _> = [("retention.ms".to_owned(), padded(9_000))].into_iter().collect();
+    let mut catalog = with_topic("t");
+    let new = NewTopic { overrides: overrides.clone(), ..named("new") };
+    assert_eq!(error(catalog.plan_topic(&new)), ErrorCode::PolicyViolation);
+    catalog.topics.values_mut().for_each(|topic| topic.overrides = overrides.clone());
+    let set =
+        |bytes| catalog.plan_topic_configs("t", &[edit(ConfigOperation::Set, "retention.ms", Some(&padded(bytes)))]);
+    assert_eq!((set(8_000).is_ok(), error(set(9_001))), (true, ErrorCode::PolicyViolation));
+}
+
+#[test]
+fn thirty_replicas_of_each_partition_may_be_throttled_on_both_sides() {
+    let mut catalog = catalog();
+    catalog.create_topic(&mut Rng::new(1), &NewTopic { partitions: 120, ..named("t") }).unwrap();
+    let all = (0..120).flat_map(|partition| (970..1_000).map(move |broker| format!("{partition}:{broker}")));
+    let all = all.collect::<Vec<_>>().join(",");
+    let set = |side| edit(ConfigOperation::Set, &format!("{side}.replication.throttled.replicas"), Some(&all));
+    assert!(catalog.plan_topic_configs("t", &[set("leader"), set("follower")]).is_ok());
+}
+
+#[test]
 fn one_that_is_full_has_room_for_the_internal_topics_and_is_opened_with_them() {
     let (mut full, rng) = (catalog(), &mut Rng::new(1));
     full.create_topic(rng, &NewTopic { partitions: 10_000, ..named("all") }).unwrap();

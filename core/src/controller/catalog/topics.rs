@@ -5,7 +5,7 @@ use std::sync::Arc;
 use super::{Catalog, Change, Refused, Topic, partitions::check_assignments};
 use crate::{
     config::topic::{check_name, is_internal},
-    controller::config_edit::checked_topic_config,
+    controller::config_edit::{check_size, checked_topic_config},
     error::ErrorCode,
     ids::*,
     rng::Rng,
@@ -51,6 +51,7 @@ impl Catalog {
         let config = Arc::new(checked_topic_config(self.topic_config_default(), &new.overrides)?);
         let partitions = self.planned_partitions(new)?;
         self.check_room(1, partitions, is_internal(&new.name))?;
+        check_size(&SortedMap::new(), &new.overrides, partitions)?;
         Ok(Topic {
             name: new.name.clone(),
             id: TopicId::ZERO,

@@ -72,6 +72,32 @@ fn what_cannot_be_set_is_refused_whole() {
 }
 
 #[test]
+fn padded_values_are_kept_up_to_what_a_resource_has_room_for() {
+    let mut cluster = Cluster::of(1);
+    cluster.assigned("t", &[&[1], &[1]]);
+    let padded = |bytes| format!("{:0>bytes$}", 50_000);
+    let cases = [
+        (ConfigResource::topic("t"), "retention.ms", 3_072),
+        (ConfigResource::broker(BrokerId(1)), "log.retention.ms", 2_048),
+        (ConfigResource::group("g"), "consumer.session.timeout.ms", 2_048),
+    ];
+    for (resource, name, most) in cases {
+        let mut set =
+            |bytes| alter(&mut cluster, resource.clone(), &[edit(ConfigOperation::Set, name, Some(&padded(bytes)))]).1;
+        assert_eq!((error(&set(most + 1)), set(most)), (ErrorCode::PolicyViolation, Ok(())), "{name}");
+    }
+    let more = alter(&mut cluster, ConfigResource::topic("t"), &[edit(ConfigOperation::Set, "segment.ms", Some("5"))]);
+    assert_eq!(error(&more.1), ErrorCode::PolicyViolation);
+
+    let new = |name: &str, bytes| {
+        let overrides = [("retention.ms".to_owned(), padded(bytes))].into_iter().collect();
+        NewTopic { name: name.into(), partitions: 1, replication_factor: 1, overrides, ..NewTopic::default() }
+    };
+    let (_, created) = cluster.create(&[new("fits", 2_560), new("not", 2_561)]);
+    assert_eq!((created[0].is_ok(), error(&created[1])), (true, ErrorCode::PolicyViolation));
+}
+
+#[test]
 fn another_least_size_of_the_in_sync_set_forgets_who_was_eligible() {
     let mut cluster = Cluster::of(2);
     let new = NewTopic { overrides: overrides(&[("min.insync.replicas", "2")]), ..assigned("t", &[&[1, 2]]) };
