@@ -45,6 +45,26 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
     await tab.until('that it is closed', `return root.querySelector('#why') === null`);
   });
 
+  test('the topic of a request is chosen, though the page hears of it only after the question', async () => {
+    await tab.look(`await ottla.cluster.createTopic({ name: 'early', partitions: 1 })`);
+    await tab.has('#topic option', 'early');
+    await tab.show('request-path');
+    await tab.look(`const { cluster } = ottla;
+      const topics = cluster.topics.bind(cluster);
+      const heard = new Promise(hear => (globalThis.hear = hear));
+      cluster.topics = () => heard.then(topics);
+      await cluster.createTopic({ name: 'late', partitions: 1 });
+      const produce = () => cluster.produce({ topic: 'late', partition: 0, records: [{ value: 'tea' }] });
+      await produce();
+      const [{ leader }] = (await topics()).find(({ name }) => name === 'late').partitions;
+      await cluster.trouble(leader, { diskDelayMs: 10_000 });
+      void produce().catch(() => {});`);
+    await tab.click('.requests [aria-label*=Produce]');
+    await tab.has('#why');
+    expect(await tab.look(`hear(); return root.querySelector('#screens a').hash`)).not.toContain('late');
+    await tab.has('#screens a[href="#live/cluster/late"]');
+  });
+
   test('a commit of offsets waits for its coordinator’s log, and says which replica holds that up', async () => {
     await tab.driver.resize(1280, 900);
     await tab.look(`const { cluster } = ottla;
@@ -70,5 +90,10 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
     );
     expect(found).toEqual(['Purgatory', 'here']);
     await tab.screenshot('why-commit');
+    await tab.driver.resize(360, 780);
+    await tab.choose('#language', 'zh-Hans');
+    await tab.has('#why strong', 'OffsetCommit');
+    expect(await violations(tab)).toEqual([]);
+    await tab.screenshot('why-commit-phone');
   });
 });
