@@ -2,7 +2,7 @@
 //!
 //! ```text
 //! fetches ──the logs part──▶ cuts its end off ──▶ fetches on
-//!    └──the leader begins beyond its end──▶ begins anew there ──▶ fetches on
+//!    └──the leader has nothing left to compare it with──▶ begins anew at the leader's start ──▶ fetches on
 //! ```
 //! It never cuts by its own high watermark (B01), and takes the leader's only once the logs agree (B14).
 
@@ -111,13 +111,12 @@ impl Partition {
             DirState::ReadOnly(_) => return self.on_fetched_without_room(turn, dir, &fetched),
             DirState::Offline(_) => return Err(ErrorCode::KafkaStorageError),
         }
-        match fetched.error {
-            Some(ErrorCode::OffsetOutOfRange) if fetched.log_start > self.log.log_end_offset() => {
-                self.mend(turn, dir, Mending::BeginAt(fetched.log_start));
-                return Ok(());
-            }
-            Some(error) => return Err(error),
-            None => {}
+        if self.is_left_behind(&fetched) {
+            self.mend(turn, dir, Mending::BeginAt(fetched.log_start));
+            return Ok(());
+        }
+        if let Some(error) = fetched.error {
+            return Err(error);
         }
         if let Some(end) = fetched.diverging {
             let mending = self.parting(end);
@@ -137,6 +136,20 @@ impl Partition {
         Ok(())
     }
 
+    /// Whether the leader's log begins beyond this one, or just where they seem to agree up to, and nothing shows that they do.
+    ///
+    /// R3: of every epoch before its first a leader says that it ends at its start. Kafka's follower believes that, and goes on with
+    /// producers and transactions as its own last batches left them, which the leader may never have had.
+    fn is_left_behind(&self, fetched: &Fetched) -> bool {
+        let end = self.log.log_end_offset();
+        if let Some(error) = fetched.error {
+            return error == ErrorCode::OffsetOutOfRange && fetched.log_start > end;
+        }
+        let agreed_to = fetched.diverging.map_or(end, |(_, theirs)| theirs.min(end));
+        let is_shown = agreed_to <= self.high_watermark || self.log.latest_epoch() == self.leader_epoch();
+        agreed_to == fetched.log_start && !is_shown
+    }
+
     /// What the leader has let go of goes here too: that may be the room which is lacking.
     fn on_fetched_without_room(
         &mut self,
@@ -145,11 +158,12 @@ impl Partition {
         fetched: &Fetched,
     ) -> Result<(), ErrorCode> {
         let end = self.log.log_end_offset();
-        let do_logs_agree = fetched.error.is_none() && fetched.diverging.is_none();
+        let is_left_behind = self.is_left_behind(fetched);
+        let do_logs_agree = fetched.error.is_none() && fetched.diverging.is_none() && !is_left_behind;
         if do_logs_agree {
             self.raise_high_watermark(turn, fetched.high_watermark.min(end));
         }
-        if do_logs_agree || fetched.error == Some(ErrorCode::OffsetOutOfRange) {
+        if do_logs_agree || is_left_behind || fetched.error == Some(ErrorCode::OffsetOutOfRange) {
             self.follow_start(turn, dir, fetched.log_start);
         }
         let has_all = do_logs_agree && fetched.records.is_empty() && fetched.high_watermark <= end;

@@ -342,6 +342,33 @@ fn who_parts_below_its_own_beginning_begins_there() {
     assert_eq!((position.offset, position.log_start, position.last_fetched_epoch), (4, 4, -1));
 }
 
+/// Whether it still knows a producer of whom it has offsets 0 to 6, once its leader, in epoch 1, begins at `log_start`.
+fn knows_its_producer((epoch, high_watermark): (LeaderEpoch, Offset), log_start: Offset) -> bool {
+    let (mut broker, [first, _]) = follower();
+    let batches = [0, 3].map(|at| {
+        let mut records = idempotent(3, broker.world.now.wall, (7, 0, at));
+        records.place(at.into(), epoch);
+        records
+    });
+    tell(&mut broker, first, told(&batches, high_watermark, None));
+    let diverging = (log_start < 6).then_some((0, 3));
+    tell(&mut broker, first, Fetched { log_start, ..told(&[], 6, diverging) });
+    let log = broker.partitions.get(first).expect("it is there").log();
+    assert_eq!(log.log_end_offset(), log_start.max(3));
+    log.producers().iter().next().is_some()
+}
+
+/// R3: a leader that has deleted all that they could be compared by says the same of logs that agree and of logs that do not.
+#[test]
+fn what_ends_at_its_leaders_start_is_kept_only_if_it_is_known_to_be_the_leaders() {
+    assert!(!knows_its_producer((0, 3), 6), "its end is in doubt");
+    assert!(!knows_its_producer((0, 0), 3), "and what a cut would leave");
+    assert!(knows_its_producer((0, 6), 6), "it was committed");
+    assert!(knows_its_producer((0, 3), 3), "what a cut leaves was");
+    assert!(knows_its_producer((1, 3), 6), "it came from this leader");
+    assert!(knows_its_producer((0, 0), 2), "the leader has something of it");
+}
+
 /// The leader's log was cut within a batch, and nothing in it is older than what this one has.
 #[test]
 fn who_has_only_what_its_leader_let_go_begins_with_the_leaders_first_batch() {
