@@ -59,7 +59,11 @@ impl Partition {
         let Role::Leader(leader) = &mut self.role else { return false };
         let was_level = leader.is_level(at.replica, log_end);
         let is_new = leader.on_position(now, at, log_end);
-        leader.may_grow(at.replica, self.high_watermark, self.config.min_in_sync_replicas);
+        // R9: what lies before this log's start may be of another history. The answer has the follower let go of it.
+        let has_only_what_is_gone = at.log_start < at.log_end && at.log_end == self.log.log_start_offset();
+        if !has_only_what_is_gone {
+            leader.may_grow(at.replica, self.high_watermark, self.config.min_in_sync_replicas);
+        }
         leader.may_go_without_the_full(self.config.min_in_sync_replicas);
         if !is_new {
             return false;

@@ -16,7 +16,7 @@ export const codesEn = {
   'invariant.R8':
     'No replica truncates below its own HW, save after an unclean election or damaged storage, and then it is said.',
   'invariant.R9':
-    'Only a replica that is unfenced, not shutting down, of the current broker epoch, and caught up to the leader’s epoch start and HW joins the ISR.',
+    'Only a replica that is unfenced, not shutting down, of the current broker epoch, and caught up to the leader’s epoch start and HW joins the ISR; one that has nothing but what the leader has deleted lets go of that first.',
   'invariant.R10':
     'Offsets are dense on append, strictly rising and never given twice; log start ≤ HW; retention and DeleteRecords remove nothing at or above the HW.',
   'invariant.R11':
