@@ -286,7 +286,7 @@ fn a_broker_is_named_twice_however_it_is_spelled() {
 fn a_list_does_not_grow_beyond_what_every_version_can_tell() {
     let mut broker = TestBroker::new();
     let replicas = |from: u32| (from..from + 3_000).map(|index| format!("{index}:1")).collect::<Vec<_>>().join(",");
-    broker.with_topic("one", 1, &[("leader.replication.throttled.replicas", &replicas(1_000))]);
+    broker.with_topic("one", 100, &[("leader.replication.throttled.replicas", &replicas(1_000))]);
     let more = replicas(4_000);
     let edits = [("leader.replication.throttled.replicas", 2, Some(&*more))];
     let told: IncrementalAlterConfigsResponse = alter(&mut broker, 1, &[(2, "one", &edits)]).answer();
