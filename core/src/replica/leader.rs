@@ -1,8 +1,8 @@
 //! A leader's knowledge of the other replicas: how far each is, and who is in sync (KIP-497, KIP-841, KIP-903, KIP-966).
 //!
 //! ```text
-//! Settled ──a replica caught up or fell behind──▶ Wanted ──sent──▶ Sent ──agreed──▶ Settled
-//!    ▲                                              ▲               │ refused
+//! Settled ──a replica caught up or fell behind──▶ Wanted ──sent──▶ Sent ──agreed to more──▶ Settled
+//!    ▲                                              ▲               │ refused, or agreed to fewer
 //!    │                                              └─ unanswered ──┤
 //!    └──────── the partition's next epoch ────────── Overtaken ◀────┘
 //! ```
@@ -11,7 +11,7 @@
 //!
 //! Differs from Kafka: a leader that stays into another epoch forgets where its followers are, since somebody else may have led in
 //! between. And the high watermark moves as soon as a replica that was joining is refused, fenced or found to lag; Kafka's with the
-//! next records.
+//! next records. A replica that leaves counts until the metadata says so; in Kafka until the controller's answer does.
 //!
 //! Differs from Kafka, where a broker whose only disk is full halts: here it serves what it has. It neither leads nor is in sync where
 //! `min.insync.replicas` others have room, and says that it has none by fetching 0 bytes.
@@ -67,7 +67,7 @@ struct Proposed {
 enum Stage {
     Wanted,
     Sent,
-    /// The controller has something else. It comes with the metadata.
+    /// What the controller has now comes with the metadata.
     Overtaken,
 }
 
@@ -316,8 +316,10 @@ impl Leader {
         let Some(proposed) = self.proposed.as_mut().filter(|proposed| proposed.stage == Stage::Sent) else {
             return false;
         };
+        // R2: who leaves may stay eligible by a minimum that this leader has not heard of. The metadata tells of both, in order.
+        let keeps_all = |altered: &AlteredIsr| self.placement.in_sync.iter().all(|id| altered.in_sync.contains(id));
         match answer {
-            Ok(altered) if altered.leader_epoch == self.placement.leader_epoch => {
+            Ok(altered) if altered.leader_epoch == self.placement.leader_epoch && keeps_all(&altered) => {
                 self.proposed = None;
                 let AlteredIsr { leader, leader_epoch, partition_epoch, in_sync } = altered;
                 let replicas = self.placement.replicas.clone();

@@ -11,6 +11,8 @@
 //!
 //! Differs from Kafka
 //! - A change to what is so already gives the partition its next epoch, which no copy of an earlier request fits.
+//! - A leader goes on without a replica once the metadata says that it has left, not by the answer: `min.insync.replicas` may be higher
+//!   than it knows.
 
 use kafka_wire::{
     AlterPartitionRequest, AlterPartitionResponse,

@@ -113,8 +113,9 @@ fn who_falls_behind_leaves_once_the_controller_agrees() {
     assert_eq!(leader.watermark(later, 25, 25, 1), Some(11), "until then the old set decides");
     assert_eq!(proposed(&mut leader), Some(vec![1, 2]));
     assert!(!leader.on_answer(later, agreed(8, &[1, 2])));
-    assert_eq!(leader.watermark(later, 25, 25, 1), Some(25));
-    assert_eq!(leader.placement().partition_epoch, 8);
+    assert_eq!(leader.watermark(later, 25, 25, 1), Some(11), "R2: the minimum may be another by now");
+    leader.follow(later, &Placement { partition_epoch: 8, in_sync: ids(&[1, 2]), ..leader.placement().clone() });
+    assert_eq!((leader.watermark(later, 25, 25, 1), leader.has_proposal()), (Some(25), false));
 }
 
 /// Nobody hears of the followers of a partition to which nothing happens.

@@ -66,7 +66,9 @@ pub(super) fn check_joined(servers: &[Server], Joined { id, leader, epoch, repli
     let topics = servers[leader as usize].node.as_ref().and_then(|node| node.topics());
     let leader = topics.and_then(|topics| topics.partitions.get(id));
     let Some((leader, start)) = leader.zip(leader.and_then(Partition::epoch_start)) else { return Ok(()) };
-    let end = servers.get(replica.0 as usize - 1).and_then(|server| log_in(server, id)).map(|log| log.log_end_offset());
+    // One that has started and is not let in yet joins for its earlier life, and may have lost something since.
+    let server = servers.get(replica.0 as usize - 1).filter(|server| server.is_serving());
+    let end = server.and_then(|server| log_in(server, id)).map(|log| log.log_end_offset());
     if let Some(end) = end.filter(|end| *end < start && epoch == Some(leader.leader_epoch())) {
         return Err((
             "R9",
