@@ -13,6 +13,7 @@
 //! - A listener is no callback: a poll tells what is to be given up, and what is new, in place of records.
 //! - Topics are not created by being read. A name that none can have is refused by `subscribe`, not by a poll.
 //! - A topic that is made anew is read as any new one is, not from the position in the one before.
+//! - One that its group refuses joins again when it subscribes again. By the classic protocol, Java's tries with every poll.
 //! - A poll ends once it has unpacked 16 MiB.
 //! - It goes back to an earlier leader epoch once the cluster has long named no other.
 //! - It leaves it to a broker's session that partitions take turns at `fetch.max.bytes`; without one they are served in their order.
