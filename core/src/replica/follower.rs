@@ -128,8 +128,8 @@ impl Partition {
             self.append_fetched(turn, dir, fetched.records)?;
         }
         let end = self.log.log_end_offset();
-        if let Role::Follower { is_behind, .. } = &mut self.role {
-            *is_behind = end < fetched.high_watermark;
+        if let Role::Follower { is_behind, does_agree, .. } = &mut self.role {
+            (*is_behind, *does_agree) = (end < fetched.high_watermark, true);
         }
         self.raise_high_watermark(turn, fetched.high_watermark.min(end));
         self.follow_start(turn, dir, fetched.log_start);
@@ -146,7 +146,9 @@ impl Partition {
             return error == ErrorCode::OffsetOutOfRange && fetched.log_start > end;
         }
         let agreed_to = fetched.diverging.map_or(end, |(_, theirs)| theirs.min(end));
-        let is_shown = agreed_to <= self.high_watermark || self.log.latest_epoch() == self.leader_epoch();
+        let is_shown = matches!(self.role, Role::Follower { does_agree: true, .. })
+            || agreed_to <= self.high_watermark
+            || self.log.latest_epoch() == self.leader_epoch();
         agreed_to == fetched.log_start && !is_shown
     }
 

@@ -51,6 +51,8 @@ pub(super) enum Role {
         mending: Option<Mending>,
         /// It has not yet had all that is below its leader's high watermark.
         is_behind: bool,
+        /// Its log was seen to be the beginning of this leader's. It stays so: whatever comes next is from there.
+        does_agree: bool,
     },
     /// Nobody leads, or nothing is known of that yet.
     Idle,
@@ -115,7 +117,9 @@ impl Partition {
     fn enter_epoch(&mut self, turn: &mut Turn<'_>, dir: &LogDir, peers: &Arc<Peers>, placement: &Placement) {
         self.leader_epoch = placement.leader_epoch;
         self.role = match placement.leader {
-            Some(leader) if leader != peers.me => Role::Follower { leader, mending: None, is_behind: true },
+            Some(leader) if leader != peers.me => {
+                Role::Follower { leader, mending: None, is_behind: true, does_agree: false }
+            }
             // One that cannot be written is read all the same.
             Some(_) if !matches!(dir.state(), DirState::Offline(_)) => {
                 let (now, end) = (turn.now.monotonic, self.log.log_end_offset());

@@ -343,14 +343,23 @@ fn who_parts_below_its_own_beginning_begins_there() {
 }
 
 /// Whether it still knows a producer of whom it has offsets 0 to 6, once its leader, in epoch 1, begins at `log_start`.
-fn knows_its_producer((epoch, high_watermark): (LeaderEpoch, Offset), log_start: Offset) -> bool {
-    let (mut broker, [first, _]) = follower();
+fn knows_its_producer(had: (LeaderEpoch, Offset), log_start: Offset) -> bool {
+    knows_its_producer_after(register, had, log_start)
+}
+
+fn knows_its_producer_after(
+    meanwhile: impl Fn(&mut Broker, [TopicPartition; 2]),
+    (epoch, high_watermark): (LeaderEpoch, Offset),
+    log_start: Offset,
+) -> bool {
+    let (mut broker, ids @ [first, _]) = follower();
     let batches = [0, 3].map(|at| {
         let mut records = idempotent(3, broker.world.now.wall, (7, 0, at));
         records.place(at.into(), epoch);
         records
     });
     tell(&mut broker, first, told(&batches, high_watermark, None));
+    meanwhile(&mut broker, ids);
     let diverging = (log_start < 6).then_some((0, 3));
     tell(&mut broker, first, Fetched { log_start, ..told(&[], 6, diverging) });
     let log = broker.partitions.get(first).expect("it is there").log();
@@ -365,7 +374,8 @@ fn what_ends_at_its_leaders_start_is_kept_only_if_it_is_known_to_be_the_leaders(
     assert!(!knows_its_producer((0, 0), 3), "and what a cut would leave");
     assert!(knows_its_producer((0, 6), 6), "it was committed");
     assert!(knows_its_producer((0, 3), 3), "what a cut leaves was");
-    assert!(knows_its_producer((1, 3), 6), "it came from this leader");
+    assert!(knows_its_producer((1, 3), 6), "this leader appended it");
+    assert!(knows_its_producer_after(|_, _| {}, (0, 3), 6), "it remembers that this leader sent it");
     assert!(knows_its_producer((0, 0), 2), "the leader has something of it");
 }
 

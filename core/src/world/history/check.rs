@@ -2,8 +2,8 @@
 //! partition at a time.
 //!
 //! - `inconsistent-offsets`: an offset had two values.
-//! - `duplicate`: a value that was sent once only stands at two offsets. Not if the second was appended by a replica that never
-//!   had the first (`invariant/beginnings.rs`).
+//! - `duplicate`: a value that was sent once only stands at two offsets. Not if the second was appended by a replica that began
+//!   behind the first (`invariant/beginnings.rs`).
 //! - `lost-write`: a value was acknowledged, a later one was read, and it was not.
 //! - `unseen`: the same of a value behind which nothing was read.
 //! - `G1a`: a value that was refused was read.
@@ -66,7 +66,7 @@ impl Standing {
 
 impl History {
     /// Everything in it that may not be. Of a log that `has_lost` records, as it may, only the order within a poll is checked.
-    /// `was_unknown`: whether the replica that appended at the second offset never had what is at the first.
+    /// `was_unknown`: whether the replica that appended at the second offset began behind the first.
     pub fn check(
         &self,
         has_lost: impl Fn(Key) -> bool,
@@ -81,7 +81,7 @@ impl History {
         self.check_sends(&standings, &key_of, &was_unknown, &mut found);
         self.check_polls(&standings, &mut found);
         self.check_order_of_sends(&standings, &mut found);
-        self.check_order_under_way(&standings, &mut found);
+        self.check_order_under_way(&standings, &was_unknown, &mut found);
         found
     }
 
@@ -286,7 +286,12 @@ impl History {
     }
 
     /// Under a producer id sends keep their order though they are under way together.
-    fn check_order_under_way(&self, standings: &SortedMap<Key, Standing>, found: &mut Vec<Anomaly>) {
+    fn check_order_under_way(
+        &self,
+        standings: &SortedMap<Key, Standing>,
+        was_unknown: &impl Fn(Key, Offset, Offset) -> bool,
+        found: &mut Vec<Anomaly>,
+    ) {
         // In the order in which they were begun, which is nearly that in which they ended: the first value, and its offset.
         let mut sent: SortedMap<(u32, Key), Vec<(u64, Offset)>> = SortedMap::new();
         for Recorded { visitor, operation, .. } in self.kept() {
@@ -297,7 +302,11 @@ impl History {
             let others = sent.entry((*visitor, *key)).or_default();
             let place = others.partition_point(|(other, _)| other < value);
             let (before, behind) = others.split_at(place);
-            if before.last().is_some_and(|(_, at)| at > base) || behind.first().is_some_and(|(_, at)| at < base) {
+            // The earlier one may be acknowledged where it was appended a second time, and the later one where it was first.
+            let is_swapped = |earlier, later| later < earlier && !was_unknown(*key, later, earlier);
+            if before.last().is_some_and(|(_, at)| is_swapped(*at, *base))
+                || behind.first().is_some_and(|(_, at)| is_swapped(*base, *at))
+            {
                 let what =
                     format!("{key:?}: what visitor {visitor} sent to {base} has changed places with another send");
                 found.push(Anomaly { code: "nonmonotonic-send", what });

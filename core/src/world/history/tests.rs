@@ -75,10 +75,14 @@ fn a_value_has_one_offset() {
 }
 
 #[test]
-fn only_a_replica_that_never_had_the_first_excuses_a_second_offset() {
+fn only_a_replica_that_began_behind_the_first_excuses_a_second_offset() {
     let twice = history([kept(&[1], 2), poll(&[(0, 1), (1, 2), (2, 1)])]);
     let second_unread = history([kept(&[1], 2), poll(&[(0, 1), (1, 2)])]);
-    for (history, code) in [(twice, "duplicate"), (second_unread, "offset-rewrite")] {
+    let mut swapped = History::default();
+    for operation in [kept(&[1], 2), kept(&[2], 0)] {
+        swapped.push(Recorded { visitor: 1, begun: Instant(10), ended: Instant(15), operation });
+    }
+    for (history, code) in [(twice, "duplicate"), (second_unread, "offset-rewrite"), (swapped, "nonmonotonic-send")] {
         let found = |unknown| {
             let anomalies = history.check(|_| false, |_| None, |_, earlier, later| (earlier, later) == unknown);
             anomalies.first().map(|anomaly| anomaly.code)

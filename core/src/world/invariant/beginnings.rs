@@ -1,7 +1,8 @@
-//! What excuses a second copy of a batch: it was appended by a replica that never had the first.
+//! What excuses a second copy of a batch: it was appended by a replica that began behind the first.
 //!
 //! A follower that goes on at its leader's log start knows no producer from before it, in Kafka neither
-//! (`UnifiedLog.truncateFullyAndStartAt`). Once it leads, it takes a batch that is sent again for a new one.
+//! (`UnifiedLog.truncateFullyAndStartAt`); nor need a log that is opened with no record left. Once it leads, it takes a batch that is sent
+//! again for a new one.
 
 use std::ops::Range;
 
@@ -12,7 +13,7 @@ use crate::{
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Beginnings {
-    /// Of each server's replica, where it last went on past its own end.
+    /// Of each server's replica, where it last went on with nothing of what came before.
     begun: SortedMap<(u32, TopicPartition), Offset>,
     /// What such replicas appended when they led, each with where it had begun.
     appended: SortedMap<TopicPartition, Vec<(Offset, Range<Offset>)>>,

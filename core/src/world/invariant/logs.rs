@@ -57,6 +57,9 @@ impl Invariants {
                 let result = self.on_log_start(now, server, TopicPartition { topic, partition }, to);
                 self.expect(now, result);
             }
+            Event::LogRecovered { topic, partition, start, end, .. } if start == end => {
+                self.beginnings.on_begun(index, TopicPartition { topic, partition }, start);
+            }
             Event::HighWatermarkMoved { topic, partition, from, to } => {
                 let id = TopicPartition { topic, partition };
                 let result = self.ghost(index, id).on_high_watermark(server, id, from, to);
@@ -152,7 +155,8 @@ impl Invariants {
 
     fn on_log_start(&mut self, now: Instant, server: &Server, id: TopicPartition, to: Offset) -> Checked {
         let index = index_of(server);
-        if to > self.ghost(index, id).end() {
+        // One that only lets go of all its records still knows the epoch of the last.
+        if to > self.ghost(index, id).end() || log_in(server, id).is_some_and(|log| log.latest_epoch() < 0) {
             self.beginnings.on_begun(index, id, to);
         }
         let by_right = self.check_letting_go(now, server, id, to);
