@@ -49,7 +49,8 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
   test('what was decided long ago takes no room', async () => {
     const found = await tab.look<{ stored: number; had: string[] }>(`${PRELUDE}
       const before = await Cluster.start({ name: 'decided' });
-      await before.createTopic({ name: 't', partitions: 1 });
+      // So many may have so long a list.
+      await before.createTopic({ name: 't', partitions: 60 });
       await before.produce({ topic: 't', partition: 0, records: [{ value: 'kept' }] });
       // 6 MB for each broker, in few decisions.
       for (let round = 0; round < 200; round++)
