@@ -30,6 +30,7 @@
 //! - A follower ahead of the log's end is told where that is, as if the logs parted there; Kafka's has to ask ListOffsets.
 //! - A follower whose last records are not known to be committed, and end just where the leader's log begins, begins anew there; Kafka's
 //!   keeps what they say of producers and transactions.
+//! - A follower that has only records which its leader has deleted is in sync again once it has deleted them too; in Kafka at once.
 //! - Kafka may cut the last batch at the size limit; here batches are whole.
 //! - A damaged batch is not sent: an answer ends before it, and who asks for it is told CORRUPT_MESSAGE. Kafka leaves that to the reader.
 //! - Sizes below 0 are 0, and an isolation level that does not exist is 0; there Kafka is at a loss (UNKNOWN_SERVER_ERROR).

@@ -96,7 +96,7 @@ public class Lead implements Time, AlterPartitionManager, AlterPartitionListener
             case "delete" -> partition.deleteRecordsOnLeader(-1);
             case "fetch" -> partition.fetchRecords(new FetchParams(words.nextInt(), words.nextLong(), 0, 0, 0, FetchIsolation.LOG_END, Optional.empty()),
                 new FetchRequest.PartitionData(TOPIC.get(), words.nextLong(), words.nextLong(), 0, Optional.empty()), now, 0, true, true);
-            case "agree" -> answer.complete(proposal.withPartitionEpoch(proposal.partitionEpoch() + 1));
+            case "agree" -> agree();
             case "refuse" -> {
                 answer.completeExceptionally(Errors.valueOf(words.next()).exception());
                 advance();
@@ -104,6 +104,12 @@ public class Lead implements Time, AlterPartitionManager, AlterPartitionListener
             case "look" -> System.out.println(look(words.nextInt()) + refusals);
             default -> throw new IllegalArgumentException(command);
         }
+    }
+
+    /** Differs (`leader.rs`): Kafka goes on with fewer by the answer. It waits for the metadata, as ours does, where it is told that it is behind. */
+    private void agree() {
+        if (proposal.isr().containsAll(partition.partitionState().isr())) answer.complete(proposal.withPartitionEpoch(proposal.partitionEpoch() + 1));
+        else answer.completeExceptionally(Errors.INVALID_UPDATE_VERSION.exception());
     }
 
     /** Differs (`leader.rs`): Kafka leaves that to the next records. */

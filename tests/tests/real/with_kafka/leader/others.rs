@@ -28,6 +28,10 @@ impl Follower {
         }
         let (start, end) = (history.partition().log().log_start_offset(), history.partition().log().log_end_offset());
         self.at.log_end = self.at.log_end.max(start);
+        // Differs (`fetch.rs`): nobody joins on records that the leader has deleted.
+        if self.at.log_end == start && !history.partition().is_maximal(self.at.replica) {
+            self.at.log_start = start;
+        }
         history.fetch(self.at, self.said.replace(self.at) != Some(self.at));
         (self.at.log_start, self.at.log_end) = (start, end.min(self.at.log_end + rng.one_of(&[1, 100, 100])));
     }
