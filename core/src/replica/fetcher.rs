@@ -97,7 +97,8 @@ impl Fetcher {
         // A Fetch that went without them would keep what they have from the leader for as long as it waits there. All
         // that one answer brought is written at once, and no other comes before the next Fetch.
         let following = self.changed.iter().filter(|id| self.partitions.contains_key(id));
-        if following.filter_map(|id| partition(*id)).any(Partition::is_writing) {
+        let is_soon_ready = |partition: &Partition| partition.is_writing() || partition.is_beginning && peers.has_room;
+        if following.filter_map(|id| partition(*id)).any(is_soon_ready) {
             return None;
         }
         if let Some(until) = closed_until {

@@ -75,7 +75,16 @@ impl Partition {
     }
 
     fn wants_more(&self) -> bool {
-        matches!(self.role, Role::Follower { mending: None, .. }) && !self.is_writing()
+        matches!(self.role, Role::Follower { mending: None, .. }) && !self.is_writing() && !self.is_beginning
+    }
+
+    /// Storage has a new start of its log. True if it waited for that: it could have been in sync by an end that a kill takes back (R1).
+    pub(super) fn on_start_durable(&mut self, dir: &LogDir) -> bool {
+        self.is_start_durable(dir) && std::mem::take(&mut self.is_beginning)
+    }
+
+    fn is_start_durable(&self, dir: &LogDir) -> bool {
+        dir.durable_log_start(self.id()) >= self.log.log_start_offset()
     }
 
     /// From where it wants more. `None`: for now it wants nothing.
@@ -257,6 +266,7 @@ impl Partition {
                 moved(turn, id, &mut self.high_watermark, between);
                 self.log.restart_at(turn, dir, start);
                 moved(turn, id, &mut self.high_watermark, start);
+                self.is_beginning = !self.is_start_durable(dir);
             }
             Some(Mending::Cutting(_)) | None => {}
         }

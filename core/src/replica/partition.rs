@@ -37,6 +37,8 @@ pub struct Partition {
     is_retention_new: bool,
     /// Consumers read from this replica though it follows.
     pub(super) read_until: Instant,
+    /// Its log has begun anew, and a kill would still bring back the one that was.
+    pub(super) is_beginning: bool,
 }
 
 /// What this replica does for the partition, and who says so.
@@ -82,6 +84,7 @@ impl Partition {
             config,
             is_retention_new: false,
             read_until: Instant(0),
+            is_beginning: false,
         }
     }
 

@@ -86,6 +86,12 @@ impl Partitions {
                         partition.on_compacted(turn, dir);
                         self.replication.touch(*id, partition);
                     }
+                    if let Mark::LogStart(id, _) = mark
+                        && let Some(partition) = self.partitions.get_mut(id)
+                        && partition.on_start_durable(dir)
+                    {
+                        self.replication.touch(*id, partition);
+                    }
                     if let Mark::LogEnd(id, end) = mark
                         && let Some(partition) = self.partitions.get_mut(id)
                     {

@@ -342,6 +342,19 @@ fn who_parts_below_its_own_beginning_begins_there() {
     assert_eq!((position.offset, position.log_start, position.last_fetched_epoch), (4, 4, -1));
 }
 
+#[test]
+fn who_begins_anew_tells_of_that_once_it_is_durable() {
+    let (mut broker, [first, _]) = follower();
+    fetch(&mut broker).expect("a first Fetch");
+    let fetched = Fetched { error: Some(ErrorCode::OffsetOutOfRange), log_start: 6, ..told(&[], 6, None) };
+    let answer = ReplicaFetched { session: 7, partitions: vec![(first, fetched)] };
+    broker.turn(|turn, partitions, dir| partitions.on_replicated(turn, dir, LEADER, answer));
+    assert_eq!(fetch(&mut broker), None, "it is on its way to storage");
+    assert!(broker.settle());
+    let asked = fetch(&mut broker).expect("a Fetch after the commit");
+    assert_eq!(asked.named.iter().map(|(id, at)| (*id, at.offset)).collect::<Vec<_>>(), [(first, 6)]);
+}
+
 /// Whether it still knows a producer of whom it has offsets 0 to 6, once its leader, in epoch 1, begins at `log_start`.
 fn knows_its_producer(had: (LeaderEpoch, Offset), log_start: Offset) -> bool {
     knows_its_producer_after(register, had, log_start)
