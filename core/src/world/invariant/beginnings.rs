@@ -3,6 +3,9 @@
 //! A follower that goes on at its leader's log start knows no producer from before it, in Kafka neither
 //! (`UnifiedLog.truncateFullyAndStartAt`); nor need a log that is opened with no record left. Once it leads, it takes a batch that is sent
 //! again for a new one.
+//!
+//! Not excused, though it comes of the same: it has a later batch of that producer and refuses the earlier as out of order, whereupon the
+//! producer sends both under a new epoch. From here that cannot be told from a replica that forgot what it has.
 
 use std::ops::Range;
 

@@ -116,6 +116,8 @@ pub(super) struct Ghost {
     durable: Offset,
     /// What was cut off, or was in a log that the server had before: until its end is durable a crash may bring it back.
     gone: Vec<Kept>,
+    /// Where such a log was given a batch in the very step that removed it. Nobody saw that one.
+    unseen: Vec<Offset>,
     /// The furthest that such a log began.
     former_start: Offset,
     /// Its files were not what was written when it was opened: who sent what is not known for certain.
@@ -135,7 +137,8 @@ impl Ghost {
             return Err(("R10", format!("{id:?}: appended at {offset}, but the log ended at {}", self.end)));
         }
         let Some(kept) = appended_at(server, id, offset) else {
-            // It is gone again within the step: taken back, or the topic deleted.
+            // It is gone again within the step: taken back, or the log removed.
+            self.unseen.extend(log_in(server, id).is_none().then_some(offset));
             self.end = offset + Offset::from(records);
             return Ok(());
         };
@@ -303,8 +306,8 @@ impl Ghost {
     /// S1: a log that is made anew was promised no record: what was promised lies before where it began.
     pub fn on_created(&mut self, id: TopicPartition, is_damaged: bool) -> Checked {
         self.on_truncated(0);
-        let Self { promised, start, gone, former_start, .. } = std::mem::take(self);
-        (self.gone, self.former_start) = (gone, former_start.max(start));
+        let Self { promised, start, gone, unseen, former_start, .. } = std::mem::take(self);
+        (self.gone, self.unseen, self.former_start) = (gone, unseen, former_start.max(start));
         match promised <= start || is_damaged {
             true => Ok(()),
             false => Err(("S1", format!("{id:?}: it is made anew, and was promised up to {promised}"))),
@@ -411,7 +414,9 @@ impl Ghost {
                 Some(kept) if kept == batch => {}
                 // The CRC does not cover the leader epoch.
                 Some(kept) if found.is_damaged && *kept == Kept { epoch: kept.epoch, ..*batch } => {}
-                _ if self.gone.contains(batch) && batch.base >= self.promised => {
+                _ if (self.gone.contains(batch) || self.unseen.contains(&batch.base))
+                    && batch.base >= self.promised =>
+                {
                     self.truncate(batch.base);
                     self.push(id, found.start, *batch)?;
                 }
