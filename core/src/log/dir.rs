@@ -482,6 +482,7 @@ impl LogDir {
             // A log that begins anew may begin earlier than it did, and what is left of a removed one seems to begin at 0. No
             // recovery point may still promise what lies between.
             self.queue_recovery_points();
+            self.queue_lost_epochs(&cuts);
             self.barrier();
         }
         self.queue_owed_metadata(&garbage);

@@ -219,7 +219,11 @@ impl Log {
     pub(super) fn restart(&mut self, turn: &mut Turn<'_>, dir: &mut LogDir, start: Offset) {
         let segments = self.segments().flat_map(Segment::files);
         let snapshots = self.snapshots.iter().map(|offset| layout::path(&self.dir, LogFile::Snapshot(*offset)));
-        let cuts: Vec<(FileName, Cut)> = segments.chain(snapshots).map(|file| (file, Cut::Nothing)).collect();
+        let mut cuts: Vec<(FileName, Cut)> = segments.chain(snapshots).map(|file| (file, Cut::Nothing)).collect();
+        let had_epochs = self.epochs.truncate_end(0);
+        if had_epochs {
+            cuts.push((layout::path(&self.dir, LogFile::LeaderEpochs), Cut::Nothing));
+        }
         self.snapshots.clear();
         self.sealed.clear();
         self.active = Segment::new(&self.dir, start, turn.now.wall);
@@ -235,7 +239,7 @@ impl Log {
             turn.note(Event::LogStartMoved { topic, partition, from, to: start });
         }
         dir.cut_log(self.id, start, cuts);
-        if self.epochs.truncate_end(0) {
+        if had_epochs {
             dir.enqueue([self.epochs_document()], None, true);
         }
     }

@@ -145,20 +145,20 @@ impl Partition {
         Ok(())
     }
 
-    /// Whether the leader's log begins beyond this one, or just where they seem to agree up to, and nothing shows that they do.
+    /// Whether the leader's log begins beyond this one, or just at its end, and nothing shows that they agree.
     ///
     /// R3: of every epoch before its first a leader says that it ends at its start. Kafka's follower believes that, and goes on with
-    /// producers and transactions as its own last batches left them, which the leader may never have had.
+    /// producers and transactions as its own last batches left them, which the leader may never have had. What reaches further is
+    /// cut off first: only at its end does a log begin anew whole or not at all.
     fn is_left_behind(&self, fetched: &Fetched) -> bool {
         let end = self.log.log_end_offset();
         if let Some(error) = fetched.error {
             return error == ErrorCode::OffsetOutOfRange && fetched.log_start > end;
         }
-        let agreed_to = fetched.diverging.map_or(end, |(_, theirs)| theirs.min(end));
         let is_shown = matches!(self.role, Role::Follower { does_agree: true, .. })
-            || agreed_to <= self.high_watermark
+            || end <= self.high_watermark
             || self.log.latest_epoch() == self.leader_epoch();
-        agreed_to == fetched.log_start && !is_shown
+        end == fetched.log_start && !is_shown
     }
 
     /// What the leader has let go of goes here too: that may be the room which is lacking.

@@ -8,6 +8,7 @@ use super::LogDir;
 use crate::{
     effect::{FileName, WriteOp},
     ids::{Offset, TopicPartition},
+    log::layout::{self, LogFile},
     sorted::SortedMap,
 };
 
@@ -53,6 +54,14 @@ impl LogDir {
     fn add_cut(&mut self, file: FileName, cut: Cut) {
         let least = self.cuts.get(&file).map_or(cut, |before| cut.min(*before));
         self.cuts.insert(file, least);
+    }
+
+    /// R3: a log that begins anew loses its epochs before its start moves. By that recovery tells what is left of it from a log that has
+    /// only let go of its records, whose producers still count.
+    pub(super) fn queue_lost_epochs(&mut self, cuts: &SortedMap<FileName, Cut>) {
+        for file in cuts.keys().filter(|file| matches!(layout::parse(file), Some((_, LogFile::LeaderEpochs)))) {
+            self.back().push(WriteOp::Remove { file: file.clone() });
+        }
     }
 
     /// Behind everything queued so far, which is durable before, and in front of all that comes.

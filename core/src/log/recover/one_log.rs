@@ -318,7 +318,10 @@ impl LogRecovery {
         }
         let log_start = self.start.max(self.segments.first().map_or(0, Segment::base_offset));
         let mut snapshots_from = 0;
-        if self.segments.is_empty() || self.next_offset < self.start {
+        // It was beginning anew at its end (`dir/cuts.rs`): nothing that it knew counts.
+        let is_given_up =
+            log_start > 0 && self.next_offset == log_start && !self.files.contains_key(&LogFile::LeaderEpochs);
+        if self.segments.is_empty() || self.next_offset < self.start || is_given_up {
             // Everything below the log's start is gone, or about to be: the log goes on from there.
             if log_start > 0 {
                 self.note_mended(Mended::Emptied);
@@ -327,10 +330,10 @@ impl LogRecovery {
             self.cut.extend(gone.into_iter().map(|file| WriteOp::Remove { file }));
             let metadata = layout::path(&self.dir, LogFile::PartitionMetadata);
             self.write.retain(|op| matches!(op, WriteOp::Put { file, .. } if *file == metadata));
-            if self.snapshot < log_start {
+            if self.snapshot < log_start || is_given_up {
                 // What ended a transaction that is open here may lie in what was passed over, and would never come.
                 self.producers = self.producers.emptied();
-                snapshots_from = log_start;
+                snapshots_from = log_start + Offset::from(is_given_up);
             }
             self.segments.push(Segment::new(&self.dir, log_start, self.now));
             self.epochs = LeaderEpochs::default();

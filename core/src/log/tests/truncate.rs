@@ -211,6 +211,41 @@ fn a_log_begins_anew_behind_a_snapshot() {
     }
 }
 
+/// R3: once it begins where it ended, nothing shows any more that its last batches were in doubt.
+#[test]
+fn a_log_that_begins_anew_at_its_end_never_has_its_producers_without_its_records() {
+    for seed in 0..20 {
+        for call in 0.. {
+            let mut follower = Follower::new(seed * 100 + call);
+            follower.give_some(&mut Rng::new(seed), 20);
+            follower.give(idempotent(1, follower.world.now.wall, (6, 0, 0)));
+            follower.settle();
+            if seed % 2 == 0 {
+                follower.checkpoint();
+            }
+            let end = follower.log.log_end_offset();
+            follower.world.fault = Some((follower.world.calls + call, Fault::Crash(seed % 4 < 2)));
+            follower.log.restart_at(&mut follower.world.turn(), &mut follower.dir, end);
+            let is_whole = follower.settle();
+            let Follower { mut world, batches, .. } = follower;
+            world.fault = None;
+            // The second time it finds what the first has left.
+            for _ in 0..2 {
+                world.crash(None, false);
+                let (_, log) = open(&mut world);
+                assert_eq!(log.log_end_offset(), end, "seed {seed}, call {call}");
+                match log.log_start_offset() {
+                    0 => assert_holds(&log, &world.disk, &batches),
+                    start => assert_eq!((start, log.producers().len()), (end, 0), "seed {seed}, call {call}"),
+                }
+            }
+            if is_whole {
+                break;
+            }
+        }
+    }
+}
+
 /// T1.
 #[test]
 fn a_cut_to_the_high_watermark_remembers_who_wrote_only_before_the_start() {

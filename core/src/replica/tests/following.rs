@@ -373,8 +373,10 @@ fn knows_its_producer_after(
     });
     tell(&mut broker, first, told(&batches, high_watermark, None));
     meanwhile(&mut broker, ids);
-    let diverging = (log_start < 6).then_some((0, 3));
-    tell(&mut broker, first, Fetched { log_start, ..told(&[], 6, diverging) });
+    if log_start < 6 {
+        tell(&mut broker, first, Fetched { log_start, ..told(&[], 6, Some((0, 3))) });
+    }
+    tell(&mut broker, first, Fetched { log_start, ..told(&[], 6, None) });
     let log = broker.partitions.get(first).expect("it is there").log();
     assert_eq!(log.log_end_offset(), log_start.max(3));
     log.producers().iter().next().is_some()
