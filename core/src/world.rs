@@ -326,6 +326,7 @@ impl World {
                 self.history.missing = Invariants::missing(&self.scenario.swarm, &self.servers);
                 self.visitors.iter_mut().for_each(Visitor::begin_reading);
                 for index in 0..self.visitors.len() as u32 {
+                    self.end_silence(index);
                     self.schedule.push(self.now, Occurrence::Beat { visitor: index });
                 }
             }

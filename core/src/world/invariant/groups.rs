@@ -54,6 +54,7 @@ impl GroupGhost {
             self.check_inherited(partition)?;
             let place = (index, server.life, log);
             self.check_offsets((place, partition.leader_epoch()), coordinator.committed())?;
+            self.forget_gone(place, coordinator.committed());
             for (id, group) in coordinator.committed().consumers() {
                 check_group(id, group)?;
                 check_covered(id, group, broker.topics())?;
@@ -101,10 +102,18 @@ impl GroupGhost {
         }
     }
 
+    /// Whoever is in its group no more, of whichever kind that is by now, may come back with any epoch.
+    fn forget_gone(&mut self, place: Place, recorded: &Recorded) {
+        self.epochs.retain(|(at, id, member), _| {
+            let is_classic = |group: &GroupMetadataValue| group.members.iter().any(|it| it.member_id == *member);
+            *at != place
+                || recorded.consumers().get(id).is_some_and(|group| group.members.contains_key(member))
+                || recorded.classics().get(id).is_some_and(is_classic)
+        });
+    }
+
     /// G2: a member's epoch only rises while it stays.
     fn check_epochs(&mut self, place: Place, id: &Arc<str>, group: &ConsumerGroup) -> Checked {
-        self.epochs
-            .retain(|(at, group_id, member), _| (*at, group_id) != (place, id) || group.members.contains_key(member));
         for (member, found) in &group.members {
             let key = (place, Arc::clone(id), Arc::clone(member));
             let before = self.epochs.insert(key, found.epoch).unwrap_or_default();

@@ -36,10 +36,11 @@ pub(super) fn check(servers: &[Server], controller: Option<&Image>, leader: &Par
         let node = servers.get(index as usize).and_then(|server| server.node.as_ref());
         let topics = node.and_then(|node| node.topics());
         let found = topics.and_then(|topics| topics.partitions.get(id)).filter(|_| !losses.is_suspect(id, index));
-        // Taken off and put on again, it has a new log. A leader that has heard of neither rightly counts what the old one had.
+        // Taken off and put on again, it has a new log; or it follows one who was elected with less. A leader that has heard of none of
+        // that rightly counts what the old one had.
         let known = node.and_then(|node| node.cluster()?.image().partition(id));
-        let is_new =
-            known.is_some_and(|its| its.leader_epoch > placement.leader_epoch && !its.in_sync.contains(replica));
+        let later = known.filter(|its| its.leader_epoch > placement.leader_epoch);
+        let is_new = later.is_some_and(|its| !its.in_sync.contains(replica) || losses.has_lost(|lost| lost == id));
         let Some(end) = found.filter(|_| !is_new).map(|found| found.log().committed_end()) else { continue };
         if (is_maximal || is_decided) && end < high_watermark {
             let code = if placement.in_sync.contains(replica) || is_decided { "R2" } else { "R5" };

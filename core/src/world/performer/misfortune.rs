@@ -99,6 +99,17 @@ impl World {
         }
     }
 
+    /// A visitor hears that those of its connections are gone that were silenced. Healing leaves them as they are, for clients to get
+    /// away from; but each takes a request's whole time, and two of them all that a call has.
+    pub(in crate::world) fn end_silence(&mut self, visitor: u32) {
+        for connection in self.network.of_dialler(Peer::Visitor(visitor)) {
+            let Some(link) = self.network.links.get_mut(&connection) else { continue };
+            if std::mem::take(&mut link.to_dialler.is_silent) || link.to_server.is_silent {
+                self.schedule.push(self.now, Occurrence::Closed { connection, to_server: false });
+            }
+        }
+    }
+
     /// Nothing that was sent is held any longer, and strangers are gone.
     pub(in crate::world) fn heal_network(&mut self) {
         let hindered = self.network.heal(self.now);

@@ -29,8 +29,6 @@ const OF_THE_RECORD: [ErrorCode; 4] =
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Reading {
-    /// It has just taken a record.
-    is_there: bool,
     start: Option<Offset>,
     end: Option<Offset>,
     records: Runs<(Offset, u64)>,
@@ -77,9 +75,6 @@ impl Visitor {
             Ok(Reply::Produce(records)) => records.into_iter().find_map(Result::err),
             result => result.err(),
         };
-        if let Some(reading) = self.unread.get_mut(&key) {
-            reading.is_there = why.is_none();
-        }
         // A script may have set a topic or a producer so that it takes no such record.
         let why = why.filter(|why| match why {
             ClientError::Kafka(error, _) => !OF_THE_RECORD.contains(error),
@@ -119,10 +114,6 @@ impl Visitor {
     ) -> Option<ClientCall> {
         let found = match result {
             Ok(Reply::ListOffsets(Some(found))) => found.offset,
-            // A connection that was silenced stays so when all is healed, and may have taken all the time of the call.
-            Err(ClientError::TimedOut(_)) if self.unread.get(&key).is_some_and(|reading| reading.is_there) => {
-                return Some(self.ask_end(now, key, is_start));
-            }
             // The topic was never made.
             Err(ClientError::TimedOut(_) | ClientError::Kafka(ErrorCode::UnknownTopicOrPartition, _)) => {
                 self.unread.remove(&key);
