@@ -153,7 +153,15 @@ impl FetchWaits {
     /// Its session has gone on, so that it can only be refused. P3: each would keep all the session's partitions until then.
     fn dismiss(&mut self, now: Instant, ticket: Ticket) {
         if let Some(fetching) = self.parked.take(ticket) {
-            self.parked.park(now, Vec::new(), Fetching { partitions: Vec::new(), deadline: now, ..fetching });
+            self.parked.park(now, Vec::new(), Fetching { partitions: Vec::new(), ..fetching });
+        }
+    }
+
+    /// Its session has gone on while it waited.
+    fn is_overtaken(&self, fetching: &Fetching) -> bool {
+        match fetching.context {
+            FetchContext::Incremental { session, epoch } => !self.sessions.is_current(session, epoch),
+            FetchContext::Sessionless | FetchContext::Full { .. } => false,
         }
     }
 
@@ -164,12 +172,7 @@ impl FetchWaits {
         if !found.cold.is_empty() {
             return self.load(turn, topics, fetching, found);
         }
-        // Its session may have gone on while it was loaded.
-        let is_overtaken = match fetching.context {
-            FetchContext::Incremental { session, epoch } => !self.sessions.is_current(session, epoch),
-            FetchContext::Sessionless | FetchContext::Full { .. } => false,
-        };
-        if found.is_enough_for(&fetching) || fetching.deadline <= turn.now.monotonic || is_overtaken {
+        if found.is_enough_for(&fetching) || fetching.deadline <= turn.now.monotonic || self.is_overtaken(&fetching) {
             return self.reply(turn, topics, fetching, found);
         }
         turn.note(Event::RequestParked { request: fetching.ask.request, why: WaitReason::MoreBytes });
@@ -230,13 +233,13 @@ impl FetchWaits {
         sooner(self.parked.next_deadline(), self.cold.next_deadline())
     }
 
-    /// Whose time is over gets what there is; whose throttle has opened, if that is enough.
+    /// Whose time is over gets what there is; whose throttle has opened, if that is enough. Who was dismissed is refused.
     pub fn expire(&mut self, turn: &mut Turn<'_>, topics: &mut Topics) -> Released {
         let mut released = Vec::new();
         for fetching in self.parked.expire(turn.now.monotonic) {
             let (ask, expired) = (fetching.ask, fetching.deadline <= turn.now.monotonic);
             let found = topics.read_all(turn.now.monotonic, &fetching);
-            if !expired && found.cold.is_empty() && !found.is_enough_for(&fetching) {
+            if !expired && found.cold.is_empty() && !found.is_enough_for(&fetching) && !self.is_overtaken(&fetching) {
                 self.park(turn.now.monotonic, topics, fetching);
                 continue;
             }

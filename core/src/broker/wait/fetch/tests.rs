@@ -308,6 +308,11 @@ fn of_the_requests_of_a_session_only_the_latest_waits() {
     let errors = released.into_iter().map(|one| Asked::from(one).answer::<FetchResponse>().error_code);
     assert_eq!(Vec::from_iter(errors), [ErrorCode::InvalidFetchSessionEpoch.code(); 2]);
     assert_eq!(broker.waits.fetch.len(), 1);
+    let out_of_time = broker.trace.since(0).filter_map(|traced| match traced.event {
+        Event::RequestReleased { expired, .. } => Some(expired),
+        _ => None,
+    });
+    assert_eq!(Vec::from_iter(out_of_time), [false; 2]);
 }
 
 /// `KafkaApis.handleFetchRequest`: their clients would not try again.
