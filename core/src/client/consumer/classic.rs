@@ -48,6 +48,9 @@ pub(super) struct Classic {
     /// What it said that it reads when it joined.
     subscribed: SortedSet<Arc<str>>,
     /// All that the group reads, by the partitions that it assigned as the leader.
+    ///
+    /// By its first SyncGroup of the generation: one that was not answered may be kept all the same, and then a second counts for
+    /// nothing. Were the second remembered, nobody would read what was made between the two.
     led: assignor::Topics,
     kept: Option<Kept>,
     /// It gave up partitions for others, who get them in the next generation.
@@ -181,7 +184,9 @@ impl Consumer {
         let subscribed = self.subscribed();
         let kept = self.partitions.keys().filter(|of| is_cooperative && subscribed.contains(&of.topic));
         self.membership.target = Target::Names(kept.cloned().collect());
-        (self.classic.phase, self.classic.led) = (Phase::Preparing, assignor::Topics::new());
+        if matches!(std::mem::take(&mut self.classic.phase), Phase::Stable) {
+            self.classic.led = assignor::Topics::new();
+        }
     }
 
     pub(super) fn on_joined(&mut self, now: Instant, joined: Joined) {
@@ -194,6 +199,9 @@ impl Consumer {
             return self.refuse(ErrorCode::InconsistentGroupProtocol.into());
         };
         self.classic.assignor = Some(assignor);
+        if joined.generation != self.membership.epoch || joined.members.is_empty() {
+            self.classic.led = assignor::Topics::new();
+        }
         (self.membership.epoch, self.membership.beat_at) =
             (joined.generation, now + self.options.config.heartbeat_interval);
         // Who cannot be understood gets nothing.
@@ -224,7 +232,9 @@ impl Consumer {
         let assignments = members.iter().zip(&assigned);
         let assignments = assignments.map(|(member, given)| (member.id.clone(), write_assignment(given))).collect();
         self.classic.phase = Phase::Syncing(Some(Syncing { protocol: assignor.name(), assignments }));
-        self.classic.led = topics;
+        if self.classic.led.is_empty() {
+            self.classic.led = topics;
+        }
         true
     }
 

@@ -171,6 +171,31 @@ fn who_leads_hears_of_new_partitions() {
     assert_eq!(stage.poll(), Ok(Polled::Assigned(vec![of(0), of(1), of(2)])));
 }
 
+/// Its coordinator may have kept what it was told first, and then says that to all who ask in that generation.
+#[test]
+fn who_assigns_twice_in_a_generation_begins_another_if_there_is_more_by_now() {
+    for (partitions, generations) in [(2, vec![1, 1]), (3, vec![1, 1, 2])] {
+        let mut stage = Stage::new(&[("group.id", "g"), ("group.protocol", "classic")]);
+        stage.consumer.subscribe(stage.now.monotonic, Subscription::Topics(vec!["t".into()])).unwrap();
+        stage.refusals.push((Errand::Sync, ErrorCode::RequestTimedOut));
+        let mut synced = Vec::new();
+        for _ in 0..30 {
+            stage.now.monotonic = stage.now.monotonic + SECOND;
+            stage.consumer.poll(stage.now.monotonic).unwrap();
+            for (errand, question) in stage.consumer.next(stage.now) {
+                if let Question::SyncGroup { member, .. } = &question {
+                    synced.push(member.epoch);
+                    stage.logs.extend((0..partitions).map(|partition| (partition, Vec::new())));
+                    // Once a group is stable, its leader's JoinGroup begins another generation.
+                    stage.member_epoch += i32::from(stage.refusals.is_empty());
+                }
+                stage.answer(errand, question);
+            }
+        }
+        assert_eq!(synced, generations);
+    }
+}
+
 #[test]
 fn who_comes_back_to_lead_assigns_nothing_and_still_hears_of_new_partitions() {
     let mut stage = Stage::new(&[("group.id", "g"), ("group.protocol", "classic"), ("group.instance.id", "i")]);
