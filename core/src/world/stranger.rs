@@ -34,7 +34,7 @@ fn frame(heard: &[Bytes], rng: &mut Rng) -> Bytes {
         1 => claimed(heard, [-1, i32::MIN, 0, i32::MAX, 1 << 27][rng.below(5) as usize]),
         2 => with_word(heard, 4, rng.below(1 << 16) as u16 | 0x100),
         3 => with_word(heard, 6, [u16::MAX, 100, 0x7fff][rng.below(3) as usize]),
-        4 => heard.slice(..1 + rng.below(heard.len() as u64) as usize),
+        4 => begun(heard, rng),
         5 => shortened(heard, rng),
         _ => flipped(heard, rng),
     }
@@ -59,6 +59,12 @@ fn with_word(heard: &Bytes, at: usize, word: u16) -> Bytes {
     bytes.into()
 }
 
+/// Its beginning. The next frame's bytes are taken for the rest, so of what asks for a change that is no more than its head.
+fn begun(heard: &Bytes, rng: &mut Rng) -> Bytes {
+    let len_max = if is_question(heard) { heard.len() } else { heard.len().min(HEAD_BYTES) };
+    heard.slice(..1 + rng.below(len_max as u64) as usize)
+}
+
 /// Whole by its length, and cut off.
 fn shortened(heard: &Bytes, rng: &mut Rng) -> Bytes {
     let kept = HEAD_BYTES.min(heard.len()) + rng.below(heard.len().saturating_sub(HEAD_BYTES).max(1) as u64) as usize;
@@ -69,19 +75,10 @@ fn shortened(heard: &Bytes, rng: &mut Rng) -> Bytes {
 /// A few bits are others: anywhere in a question, in a Produce where its CRC finds them.
 fn flipped(heard: &Bytes, rng: &mut Rng) -> Bytes {
     let mut bytes = heard.to_vec();
-    let api = heard.get(4..6).and_then(|key| Api::from_key(i16::from_be_bytes([key[0], key[1]])));
+    let api = api_of(heard);
     let places = match api {
         Some(Api::Produce) if bytes.len() > 200 => bytes.len() - RECORD_BYTES..bytes.len() - 8,
-        Some(
-            Api::Fetch
-            | Api::ListOffsets
-            | Api::Metadata
-            | Api::ApiVersions
-            | Api::OffsetForLeaderEpoch
-            | Api::DescribeConfigs
-            | Api::DescribeCluster
-            | Api::DescribeTopicPartitions,
-        ) if bytes.len() > HEAD_BYTES => HEAD_BYTES..bytes.len(),
+        _ if is_question(heard) && bytes.len() > HEAD_BYTES => HEAD_BYTES..bytes.len(),
         _ => return noise(rng),
     };
     let spared = quorum_epoch_in(heard).filter(|_| api == Some(Api::Fetch)).unwrap_or_default();
@@ -90,6 +87,27 @@ fn flipped(heard: &Bytes, rng: &mut Rng) -> Bytes {
         bytes[at] ^= u8::from(!spared.contains(&at)) << rng.below(8);
     }
     bytes.into()
+}
+
+fn api_of(frame: &[u8]) -> Option<Api> {
+    frame.get(4..6).and_then(|key| Api::from_key(i16::from_be_bytes([key[0], key[1]])))
+}
+
+/// It asks for no change.
+fn is_question(frame: &[u8]) -> bool {
+    matches!(
+        api_of(frame),
+        Some(
+            Api::Fetch
+                | Api::ListOffsets
+                | Api::Metadata
+                | Api::ApiVersions
+                | Api::OffsetForLeaderEpoch
+                | Api::DescribeConfigs
+                | Api::DescribeCluster
+                | Api::DescribeTopicPartitions
+        )
+    )
 }
 
 /// Of a Fetch of the metadata log. A later one in a voter's name is believed, as in a Vote: nobody proves who they are.
@@ -112,5 +130,16 @@ mod tests {
         };
         assert_eq!(longest(HEARD_BYTES_MAX), Some(HEARD_BYTES_MAX));
         assert!(longest(HEARD_BYTES_MAX + 1) < Some(4 + NOISE_BYTES as usize));
+    }
+
+    /// The next frame's length would say of a heartbeat that its broker wants to shut down.
+    #[test]
+    fn what_asks_for_a_change_is_not_left_for_the_next_frame_to_end() {
+        let longest = |api: Api| {
+            let heard = Bytes::from([&38u32.to_be_bytes()[..], &api.key().to_be_bytes(), &[0; 36]].concat());
+            let mut rng = Rng::new(1);
+            (0..1000).map(|_| begun(&heard, &mut rng).len()).max()
+        };
+        assert_eq!([Api::Metadata, Api::BrokerHeartbeat].map(longest), [Some(42), Some(HEAD_BYTES)]);
     }
 }
