@@ -6,7 +6,7 @@
 //! ```
 //!
 //! A commit that fails takes everything queued behind it along. What must happen all the same (the catalog, the document
-//! of log starts, removing files) is state here and is queued again; appends are taken back by their logs.
+//! of log starts, removing files) is queued again (`dir/owed.rs`); appends are taken back by their logs.
 
 mod checkpoints;
 mod cuts;
@@ -16,6 +16,7 @@ mod loads;
 mod memory;
 mod noted;
 mod options;
+mod owed;
 mod room;
 #[cfg(test)]
 mod tests;
@@ -417,23 +418,7 @@ impl LogDir {
             let catalog_mark = marks.iter().copied().rfind(|mark| matches!(mark, Mark::Catalog(_)));
             lost.extend(marks);
             self.is_recovery_points_dirty |= work.is_checkpoint;
-            for op in work.ops {
-                match op {
-                    WriteOp::Remove { file } if &*file != layout::KEPT_ROOM => _ = self.garbage.insert(file),
-                    WriteOp::Put { file, bytes } if &*file == layout::CATALOG => {
-                        self.lost_catalog = Some((bytes, catalog_mark));
-                    }
-                    WriteOp::Put { file, .. } if &*file == layout::LOG_STARTS => self.is_log_starts_dirty = true,
-                    WriteOp::Put { file, .. } if &*file == layout::RECOVERY_POINTS => {
-                        self.is_recovery_points_dirty = true;
-                    }
-                    WriteOp::Put { file, .. } if &*file == layout::HIGH_WATERMARKS => {
-                        self.high_watermarks.is_dirty = true;
-                    }
-                    WriteOp::Put { file, .. } if &*file == layout::COMPACTED => self.compacted.is_dirty = true,
-                    _ => {}
-                }
-            }
+            self.owe_again(work.ops, catalog_mark);
         }
         self.queued_bytes = 0;
         (self.is_closing, self.has_removed_logs) = (false, true);
@@ -450,52 +435,5 @@ impl LogDir {
         self.epoch += 1;
         self.state = DirState::Online;
         turn.note(Event::LogDirOpened { recovered: false });
-    }
-
-    /// Whether what is kept as state is queued now. A read-only dir tries it along with work that somebody asked for, or
-    /// when it is time to look again, and not in every turn.
-    fn is_work_of_its_own_due(&self, turn: &Turn<'_>) -> bool {
-        match self.state {
-            DirState::Online => true,
-            DirState::ReadOnly(_) => {
-                self.queue.iter().any(|work| !work.is_empty())
-                    || self.is_log_start_awaited
-                    || self.room.retry_at().is_some_and(|at| at <= turn.now.monotonic)
-                    || self.room.is_probe_due()
-            }
-            DirState::Offline(_) => false,
-        }
-    }
-
-    /// The documents go first: a removed log must be out of them before its directory's name is free. Before them goes
-    /// the catalog that says that it is removed.
-    fn queue_own_work(&mut self) {
-        let (garbage, cuts) = (std::mem::take(&mut self.garbage), std::mem::take(&mut self.cuts));
-        if let Some((bytes, mark)) = self.lost_catalog.take() {
-            self.enqueue([WriteOp::Put { file: layout::CATALOG.into(), bytes }], mark, true);
-        }
-        let has_removed_logs = std::mem::take(&mut self.has_removed_logs);
-        if has_removed_logs {
-            self.barrier();
-        }
-        if self.is_log_starts_dirty && (has_removed_logs || !cuts.is_empty()) {
-            // A log that begins anew may begin earlier than it did, and what is left of a removed one seems to begin at 0. No
-            // recovery point may still promise what lies between.
-            self.queue_recovery_points();
-            self.queue_lost_epochs(&cuts);
-            self.barrier();
-        }
-        self.queue_owed_metadata(&garbage);
-        self.queue_log_starts();
-        self.queue_recovery_points();
-        self.queue_noted();
-        if has_removed_logs {
-            // Their files may go later, when there is nothing queued to sync by.
-            self.barrier();
-        }
-        self.queue_cuts(cuts);
-        self.garbage = garbage;
-        self.queue_garbage();
-        self.queue_owed_metadata(&SortedSet::new());
     }
 }
