@@ -284,9 +284,10 @@ impl FetchSessions {
         self.quiet.iter().filter_map(|((id, session), key)| Some((*id, self.sessions.get(session)?.known(key)?)))
     }
 
-    /// Whether a request that was begun at `epoch` is still the latest of its session.
-    pub fn is_current(&self, session: i32, epoch: i32) -> bool {
-        self.sessions.get(&session).is_some_and(|session| session.epoch == epoch)
+    /// Whether a request's session has gone on, or is closed, since the request was begun.
+    pub fn is_overtaken(&self, context: FetchContext) -> bool {
+        let FetchContext::Incremental { session, epoch } = context else { return false };
+        self.sessions.get(&session).is_none_or(|session| session.epoch != epoch)
     }
 
     fn remove(&mut self, session: i32) {

@@ -251,9 +251,9 @@ impl Fetching {
                     turn.note(Event::FetchSessionOpened { session, partitions });
                 }
             }
-            FetchContext::Incremental { session, epoch } => {
+            FetchContext::Incremental { session, .. } => {
                 answer.session_id = session;
-                if !sessions.is_current(session, epoch) {
+                if sessions.is_overtaken(self.context) {
                     turn.note(Event::RequestRefused {
                         request: self.ask.request,
                         error: ErrorCode::InvalidFetchSessionEpoch,

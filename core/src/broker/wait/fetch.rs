@@ -157,14 +157,6 @@ impl FetchWaits {
         }
     }
 
-    /// Its session has gone on while it waited.
-    fn is_overtaken(&self, fetching: &Fetching) -> bool {
-        match fetching.context {
-            FetchContext::Incremental { session, epoch } => !self.sessions.is_current(session, epoch),
-            FetchContext::Sessionless | FetchContext::Full { .. } => false,
-        }
-    }
-
     /// Answers it with what there is, if that is enough; or it waits.
     fn look(&mut self, turn: &mut Turn<'_>, topics: &mut Topics, fetching: Fetching) -> Handled {
         let found = topics.read_all(turn.now.monotonic, &fetching);
@@ -172,7 +164,9 @@ impl FetchWaits {
         if !found.cold.is_empty() {
             return self.load(turn, topics, fetching, found);
         }
-        if found.is_enough_for(&fetching) || fetching.deadline <= turn.now.monotonic || self.is_overtaken(&fetching) {
+        // Its session may have gone on while it was loaded.
+        let is_overtaken = self.sessions.is_overtaken(fetching.context);
+        if found.is_enough_for(&fetching) || fetching.deadline <= turn.now.monotonic || is_overtaken {
             return self.reply(turn, topics, fetching, found);
         }
         turn.note(Event::RequestParked { request: fetching.ask.request, why: WaitReason::MoreBytes });
@@ -239,7 +233,8 @@ impl FetchWaits {
         for fetching in self.parked.expire(turn.now.monotonic) {
             let (ask, expired) = (fetching.ask, fetching.deadline <= turn.now.monotonic);
             let found = topics.read_all(turn.now.monotonic, &fetching);
-            if !expired && found.cold.is_empty() && !found.is_enough_for(&fetching) && !self.is_overtaken(&fetching) {
+            let may_wait = !expired && !self.sessions.is_overtaken(fetching.context);
+            if may_wait && found.cold.is_empty() && !found.is_enough_for(&fetching) {
                 self.park(turn.now.monotonic, topics, fetching);
                 continue;
             }

@@ -96,7 +96,7 @@ fn a_wrong_epoch_or_form_is_refused_and_changes_nothing() {
     assert_eq!(refused(&mut sessions, ask(id ^ 1, 1, &[], &[])), ErrorCode::FetchSessionIdNotFound);
     let by_id = SessionAsk { by_id: true, ..ask(id, 1, &[], &[]) };
     assert_eq!(refused(&mut sessions, by_id), ErrorCode::FetchSessionTopicIdError);
-    assert!(sessions.is_current(id, 1));
+    assert!(!sessions.is_overtaken(FetchContext::Incremental { session: id, epoch: 1 }));
 }
 
 #[test]
