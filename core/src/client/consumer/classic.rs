@@ -184,9 +184,11 @@ impl Consumer {
         let subscribed = self.subscribed();
         let kept = self.partitions.keys().filter(|of| is_cooperative && subscribed.contains(&of.topic));
         self.membership.target = Target::Names(kept.cloned().collect());
-        if matches!(std::mem::take(&mut self.classic.phase), Phase::Stable) {
+        // Before it is stable it may join the same generation again.
+        if matches!(self.classic.phase, Phase::Stable) {
             self.classic.led = assignor::Topics::new();
         }
+        self.classic.phase = Phase::Preparing;
     }
 
     pub(super) fn on_joined(&mut self, now: Instant, joined: Joined) {

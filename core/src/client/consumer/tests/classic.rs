@@ -174,7 +174,7 @@ fn who_leads_hears_of_new_partitions() {
 /// Its coordinator may have kept what it was told first, and then says that to all who ask in that generation.
 #[test]
 fn who_assigns_twice_in_a_generation_begins_another_if_there_is_more_by_now() {
-    for (partitions, generations) in [(2, vec![1, 1]), (3, vec![1, 1, 2])] {
+    for (partitions, second, generations) in [(2, 1, vec![1, 1]), (3, 1, vec![1, 1, 2]), (3, 2, vec![1, 2])] {
         let mut stage = Stage::new(&[("group.id", "g"), ("group.protocol", "classic")]);
         stage.consumer.subscribe(stage.now.monotonic, Subscription::Topics(vec!["t".into()])).unwrap();
         stage.refusals.push((Errand::Sync, ErrorCode::RequestTimedOut));
@@ -187,7 +187,7 @@ fn who_assigns_twice_in_a_generation_begins_another_if_there_is_more_by_now() {
                     synced.push(member.epoch);
                     stage.logs.extend((0..partitions).map(|partition| (partition, Vec::new())));
                     // Once a group is stable, its leader's JoinGroup begins another generation.
-                    stage.member_epoch += i32::from(stage.refusals.is_empty());
+                    stage.member_epoch = if synced.len() == 1 { second } else { member.epoch + 1 };
                 }
                 stage.answer(errand, question);
             }
