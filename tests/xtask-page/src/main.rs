@@ -1,58 +1,58 @@
-//! `xtask-page FOLDER WASM`: from a module as the compiler left it to a module and its glue, which a page can load.
+//! From a module as the compiler left it to a module and its glue, which a page can load.
 //!
-//! The same library as the `wasm-bindgen` program, at the version the engine links: nothing to fetch, nothing to mix up.
+//! `xtask-page bind WASM FOLDER` is the same library as the `wasm-bindgen` program, at the version the engine links: nothing to fetch,
+//! nothing to mix up. `xtask-page number WASM` names the functions of a module that has no names, for whoever sorts them by those.
 
-use std::{ffi::OsString, fs, path::Path, process::ExitCode};
+mod order;
 
-use wasm_bindgen_cli_support::{Bindgen, Output};
+use std::{error::Error, ffi::OsString, fs, path::Path, process::ExitCode};
+
+use wasm_bindgen_cli_support::Bindgen;
+use wasm_encoder::{NameMap, NameSection, Section};
+use wasmparser::{Parser, Payload, TypeRef};
 
 fn main() -> ExitCode {
     let arguments: Vec<OsString> = std::env::args_os().skip(1).collect();
-    let [folder, wasm] = arguments.as_slice() else {
-        eprintln!("usage: xtask-page FOLDER WASM");
-        return ExitCode::FAILURE;
+    let done = match arguments.as_slice() {
+        [verb, wasm, folder] if verb == "bind" => bind(Path::new(wasm), Path::new(folder)),
+        [verb, wasm] if verb == "number" => number(Path::new(wasm)).map_err(|why| format!("{}: {why}", wasm.display())),
+        _ => Err("usage: xtask-page bind WASM FOLDER | number WASM".to_owned()),
     };
-    match bind(Path::new(wasm), Path::new(folder)) {
-        Ok(()) => ExitCode::SUCCESS,
-        Err(why) => {
-            eprintln!("wasm-bindgen: {why}");
-            ExitCode::FAILURE
-        }
-    }
+    done.inspect_err(|why| eprintln!("xtask-page: {why}")).map_or(ExitCode::FAILURE, |()| ExitCode::SUCCESS)
 }
 
 /// Function names stay: whoever packs the module puts its functions into their order, and drops them.
 fn bind(wasm: &Path, folder: &Path) -> Result<(), String> {
-    let compiled = fs::read(wasm).map_err(|why| format!("{}: {why}", wasm.display()))?;
     let mut bindgen = Bindgen::new();
     bindgen.input_path(wasm).typescript(true).remove_producers_section(true);
     // The glue names the module itself, so that the bundler takes it along.
     bindgen.omit_default_module_path(false);
-    let made = bindgen.web(true).and_then(Bindgen::generate_output).and_then(|mut output| {
-        number_functions(&mut output, &compiled);
-        output.emit(folder)
-    });
+    let made = bindgen.web(true).and_then(|bindgen| bindgen.generate(folder));
     made.map_err(|why| why.chain().map(ToString::to_string).collect::<Vec<_>>().join(": "))
 }
 
-/// The compiler tells the copies of a generic function apart by a hash. They get numbers in the order of their code instead, so
-/// that by name each comes to stand behind one that begins as it does (decision 12).
-fn number_functions(output: &mut Output, compiled: &[u8]) {
-    let functions = &mut output.wasm_mut().funcs;
-    let mut by_code: Vec<_> = (functions.iter_local())
-        .filter_map(|(id, function)| {
-            // What wasm-bindgen has added is from nowhere.
-            let (_, from) = function.block(function.entry_block()).first().filter(|(_, from)| !from.is_default())?;
-            Some((compiled.get(from.data() as usize..)?, id))
-        })
-        .collect();
-    by_code.sort();
-    for (number, (_, id)) in by_code.into_iter().enumerate() {
-        let name = &mut functions.get_mut(id).name;
-        if let Some((generic, hash)) = name.as_deref().and_then(|name| name.rsplit_once("::h"))
-            && u64::from_str_radix(hash, 16).is_ok()
-        {
-            *name = Some(format!("{generic}::{number:06}"));
+/// Each function is named by its place in [`order::by_likeness`].
+fn number(wasm: &Path) -> Result<(), Box<dyn Error>> {
+    let mut module = fs::read(wasm)?;
+    let (mut imported, mut bodies) = (0, Vec::new());
+    for payload in Parser::new(0).parse_all(&module) {
+        match payload? {
+            Payload::ImportSection(imports) => {
+                for import in imports.into_imports() {
+                    imported += usize::from(matches!(import?.ty, TypeRef::Func(_)));
+                }
+            }
+            Payload::CodeSectionEntry(body) => bodies.push(body.as_bytes()),
+            _ => {}
         }
     }
+    let mut places: Vec<_> = order::by_likeness(&bodies).into_iter().zip(0..).collect();
+    places.sort_unstable();
+    let (mut section, mut names) = (NameSection::new(), NameMap::new());
+    for (function, place) in places {
+        names.append((imported + function) as u32, &format!("f{place:06}"));
+    }
+    section.functions(&names);
+    section.append_to(&mut module);
+    Ok(fs::write(wasm, module)?)
 }

@@ -2,6 +2,7 @@
 
 use std::{
     path::{Path, PathBuf},
+    process::Command,
     thread,
     time::Instant,
 };
@@ -27,20 +28,15 @@ pub const LAB: Module = Module { package: "ottla-lab", folder: "wasm/lab", profi
 /// The profile of who changes the engine. Its modules are not packed.
 const QUICK: &str = "quick";
 const MODULES: [Module; 2] = [ENGINE, LAB];
-/// What wasm-opt does to a module: of functions that are the same one stays, and those of one generic function stand side by
-/// side, where compression finds that they are alike. All that `-Oz` does would make it a seventh smaller, and a seventh
-/// larger once it is compressed.
-const PASSES: [&str; 7] = [
-    "--optimize-level=2",
-    "--shrink-level=2",
-    "--remove-unused-module-elements",
-    "--duplicate-function-elimination",
-    "--reorder-locals",
-    "--reorder-functions-by-name",
-    "--strip-debug",
-];
+/// What wasm-opt does to a module first: of functions that are the same one stays. All that `-Oz` does would make it a seventh
+/// smaller, and a seventh larger once it is compressed.
+const PASSES: [&str; 3] = ["--remove-unused-module-elements", "--duplicate-function-elimination", "--reorder-locals"];
+const LEVELS: [&str; 2] = ["--optimize-level=2", "--shrink-level=2"];
+/// By their names functions are sorted, which are dropped then.
+const SORTING: [&str; 2] = ["--reorder-functions-by-name", "--strip-debug"];
 /// What decides how wasm-bindgen and wasm-opt treat a module.
-const RECIPES: [&str; 4] = ["Cargo.lock", "web/package-lock.json", "tests/xtask-page/src/main.rs", file!()];
+const RECIPES: [&str; 5] =
+    ["Cargo.lock", "web/package-lock.json", "tests/xtask-page/src/main.rs", "tests/xtask-page/src/order.rs", file!()];
 
 /// Leaves the page in `web/dist`.
 pub fn build(is_quick: bool) -> Result<(), String> {
@@ -97,16 +93,27 @@ fn glue_folder() -> PathBuf {
     run::root().join("web").join("src").join("internal").join("wasm")
 }
 
-fn glue(module: &Path) -> Result<(), String> {
-    let mut command = run::cargo(&["run", "--quiet", "--package", "xtask-page", "--"]);
-    command.arg(glue_folder()).arg(module);
-    run::succeeds(&mut command).map_err(|why| format!("the glue cannot be made: {why}"))
+fn xtask_page(verb: &str, module: &Path) -> Command {
+    let mut command = run::cargo(&["run", "--quiet", "--package", "xtask-page", "--", verb]);
+    command.arg(module);
+    command
 }
 
+fn glue(module: &Path) -> Result<(), String> {
+    run::succeeds(xtask_page("bind", module).arg(glue_folder()))
+        .map_err(|why| format!("the glue cannot be made: {why}"))
+}
+
+/// Functions that are alike come to stand side by side, where compression finds that: first the copies of each generic one, then all.
 fn pack(module: &Path) -> Result<(), String> {
-    let mut command = node::script("binaryen/bin/wasm-opt");
-    command.args(PASSES).arg(module).arg("--output").arg(module);
-    run::succeeds(&mut command).map_err(|why| format!("wasm-opt does not pack {}: {why}", module.display()))
+    let sorted = |passes: &[&str]| {
+        let mut command = node::script("binaryen/bin/wasm-opt");
+        command.args(LEVELS).args(passes).args(SORTING).arg(module).arg("--output").arg(module);
+        command
+    };
+    let steps = [sorted(&PASSES), xtask_page("number", module), sorted(&[])];
+    let packed = steps.into_iter().try_for_each(|mut step| run::succeeds(&mut step));
+    packed.map_err(|why| format!("{} is not packed: {why}", module.display()))
 }
 
 /// How large the modules are as a visitor's browser loads them, before compression.
