@@ -13,7 +13,7 @@
 //! - A listener is no callback: a poll tells what is to be given up, and what is new, in place of records.
 //! - Topics are not created by being read. A name that none can have is refused by `subscribe`, not by a poll.
 //! - A topic that is made anew is read as any new one is, not from the position in the one before.
-//! - One that its group refuses joins again when it subscribes again. By the classic protocol, Java's tries with every poll.
+//! - One that is fenced, or that a group of KIP-848 refuses, says so once, and joins again when it subscribes again.
 //! - A leader that assigns twice in one generation has its group join again if topics have changed between the two.
 //! - A poll ends once it has unpacked 16 MiB.
 //! - It goes back to an earlier leader epoch once the cluster has long named no other.

@@ -32,7 +32,7 @@ pub(super) enum Standing {
     Member,
     /// It leaves as soon as the coordinator has heard it.
     Leaving,
-    /// It was told why it cannot be a member. It is one again when it subscribes anew.
+    /// It cannot be a member until it subscribes anew.
     Refused,
 }
 
@@ -181,11 +181,14 @@ impl Consumer {
         }
     }
 
-    /// It cannot be a member.
+    /// It cannot be a member now. As in Java, a classic one tries again with the poll after the one that tells of it.
     pub(super) fn refuse(&mut self, why: ClientError) {
         self.lose_all();
         self.classic.forget();
-        (self.membership.standing, self.membership.epoch) = (Standing::Refused, JOINING);
+        // One that is fenced would take its name back, and so would the other one, for ever.
+        let tries_again = self.is_classic() && why.code() != Some(ErrorCode::FencedInstanceId);
+        self.membership.standing = if tries_again { Standing::Outside } else { Standing::Refused };
+        self.membership.epoch = JOINING;
         self.problem = Some(why);
     }
 

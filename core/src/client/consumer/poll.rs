@@ -45,12 +45,12 @@ impl Consumer {
     /// What keeps partitions from being read: `NoOffset`, `OutOfRange`, `Truncated`, `Unreadable`, a group that refuses the member.
     pub fn poll(&mut self, now: Instant) -> Result<Polled, ClientError> {
         self.polled_at = now;
-        if self.subscription.is_shared() && self.membership.standing == Standing::Outside && !self.is_closing {
-            self.join(now);
-        }
         self.note_worked_off();
         if let Some(why) = self.problem.take() {
             return Err(why);
+        }
+        if self.subscription.is_shared() && self.membership.standing == Standing::Outside && !self.is_closing {
+            self.join(now);
         }
         if let Some(lost) = self.lost.take().filter(|lost| !lost.is_empty()) {
             return Ok(Polled::Lost(lost));

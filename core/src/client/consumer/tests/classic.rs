@@ -114,25 +114,40 @@ fn a_generation_that_is_over_takes_all_with_it() {
     }
 }
 
+/// A static member that has just been told of it.
+fn refused(errand: Errand, code: ErrorCode, exception: &str) -> Stage {
+    let mut stage = member(&[("group.instance.id", "i")], &[0]);
+    if errand != Errand::Heartbeat {
+        disturb(&mut stage, &[0]);
+        _ = (stage.poll(), stage.poll());
+    }
+    stage.refusals.push((errand, code));
+    stage.wait(3 * SECOND);
+    let told = (0..4).find_map(|_| stage.poll().err());
+    assert_eq!(told.map(|why| why.exception()).as_deref(), Some(exception));
+    stage.asked.clear();
+    stage.wait(10 * SECOND);
+    assert_eq!(said(&mut stage), []);
+    stage
+}
+
 #[test]
-fn who_is_fenced_or_does_not_fit_is_told() {
+fn who_is_fenced_is_told_and_stays_away() {
+    let mut stage = refused(Errand::Heartbeat, ErrorCode::FencedInstanceId, "FencedInstanceIdException");
+    _ = (stage.poll(), stage.poll());
+    stage.wait(10 * SECOND);
+    assert_eq!(said(&mut stage), []);
+}
+
+#[test]
+fn who_does_not_fit_is_told_and_tries_again_with_the_next_poll() {
     for (errand, code, exception) in [
-        (Errand::Heartbeat, ErrorCode::FencedInstanceId, "FencedInstanceIdException"),
         (Errand::Join, ErrorCode::InconsistentGroupProtocol, "InconsistentGroupProtocolException"),
         (Errand::Sync, ErrorCode::GroupMaxSizeReached, "GroupMaxSizeReachedException"),
     ] {
-        let mut stage = member(&[("group.instance.id", "i")], &[0]);
-        if errand != Errand::Heartbeat {
-            disturb(&mut stage, &[0]);
-            _ = (stage.poll(), stage.poll());
-        }
-        stage.refusals.push((errand, code));
-        stage.wait(3 * SECOND);
-        let told = (0..4).find_map(|_| stage.poll().err());
-        assert_eq!(told.map(|why| why.exception()).as_deref(), Some(exception));
-        stage.asked.clear();
-        stage.wait(10 * SECOND);
-        assert_eq!(said(&mut stage), []);
+        let mut stage = refused(errand, code, exception);
+        let polled = [(); 3].map(|()| stage.poll());
+        assert!(polled.contains(&Ok(Polled::Assigned(vec![of(0)]))), "{polled:?}");
     }
 }
 
