@@ -78,7 +78,8 @@ describe.each(BROWSERS)('in %s', (_, start) => {
     await tab.choose('#language', language);
 
     await tab.click('main a', make);
-    await tab.fill('[name=name]', 'orders');
+    await tab.until('the name to be asked for', `return root.activeElement?.matches('[name=name]')`);
+    await tab.driver.type('orders');
     await tab.click('main button', create);
     await tab.has('#topic-title', 'orders');
 

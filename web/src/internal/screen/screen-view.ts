@@ -17,6 +17,7 @@ export class ScreenView extends Screen {
   static override properties = { ...Screen.properties, at: { attribute: false } };
   declare at: ScreenId;
   #failure: Failure | undefined;
+  #isToNameTopic = false;
 
   protected override sources(): Changing[] {
     return [...super.sources(), this.session.movements];
@@ -41,13 +42,24 @@ export class ScreenView extends Screen {
   override updated(changed: Map<PropertyKey, unknown>): void {
     // Who goes to another screen, by whichever way, reads on there. The first one is where the page begins.
     if (changed.get('at') !== undefined) this.querySelector<HTMLElement>('#screen-title')?.focus();
+    if (this.#isToNameTopic) void this.#goToName();
+  }
+
+  /** Who has asked to make a topic can type its name, once the form has come, unless they have gone on meanwhile. */
+  async #goToName(): Promise<void> {
+    const form = this.querySelector<Screen>('ottla-topic-form');
+    if (!form) return;
+    this.#isToNameTopic = false;
+    await form.updateComplete;
+    if (this.querySelector('#screen-title:focus')) form.querySelector('input')?.focus();
   }
 
   #topics() {
     const { topics } = this.session.live;
     if (topics.length === 0)
       return html`<p class="topic-choice">
-        ${text('screen.no-topic')} <a href=${addressOf('topics', undefined)}>${text('screen.make-topic')}</a>
+        ${text('screen.no-topic')}
+        <a href=${addressOf('topics', undefined)} @click=${() => (this.#isToNameTopic = true)}>${text('screen.make-topic')}</a>
       </p>`;
     const choose = (event: Event) => this.session.select((event.target as HTMLSelectElement).value);
     return html`<label class="topic-choice">
