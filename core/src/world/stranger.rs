@@ -12,6 +12,8 @@ use crate::{ids::TopicId, rng::Rng, wire::Api};
 const HEAD_BYTES: usize = 8;
 /// In these bytes at a Produce's end, but for the last eight, is nothing but records, under a CRC.
 const RECORD_BYTES: usize = 20;
+/// Of a partition's index.
+const INDEX_BYTES: usize = 4;
 /// Bytes of noise at most.
 const NOISE_BYTES: u64 = 400;
 
@@ -62,7 +64,10 @@ fn with_word(heard: &Bytes, at: usize, word: u16) -> Bytes {
 /// Its beginning. The next frame's bytes are taken for the rest, so of what asks for a change that is no more than its head.
 fn begun(heard: &Bytes, rng: &mut Rng) -> Bytes {
     let len_max = if is_question(heard) { heard.len() } else { heard.len().min(HEAD_BYTES) };
-    heard.slice(..1 + rng.below(len_max as u64) as usize)
+    let len = 1 + rng.below(len_max as u64) as usize;
+    // The next frame begins with zeros, which would end the partition's index, and goes on with an epoch far ahead.
+    let spared = quorum_epoch_in(heard).filter(|epoch| (epoch.start - INDEX_BYTES..epoch.end).contains(&len));
+    heard.slice(..spared.map_or(len, |epoch| epoch.end.min(heard.len())))
 }
 
 /// Whole by its length, and cut off.
@@ -114,7 +119,7 @@ fn is_question(frame: &[u8]) -> bool {
 fn quorum_epoch_in(fetch: &[u8]) -> Option<Range<usize>> {
     let id = TopicId::METADATA.0;
     // Behind the topic's id, the number of its partitions, and the index of the first.
-    let at = fetch.windows(id.len()).position(|found| found == id)? + id.len() + 1 + 4;
+    let at = fetch.windows(id.len()).position(|found| found == id)? + id.len() + 1 + INDEX_BYTES;
     Some(at..at + 4)
 }
 
@@ -141,5 +146,14 @@ mod tests {
             (0..1000).map(|_| begun(&heard, &mut rng).len()).max()
         };
         assert_eq!([Api::Metadata, Api::BrokerHeartbeat].map(longest), [Some(42), Some(HEAD_BYTES)]);
+    }
+
+    #[test]
+    fn nor_is_the_epoch_in_a_fetch_of_the_metadata_log() {
+        let head = [0, 0, 0, 38, 0, Api::Fetch as u8, 0, 17];
+        let heard = Bytes::from([&head[..], &TopicId::METADATA.0, &[2], &[0; 4], &[0, 0, 0, 7], &[0; 9]].concat());
+        let mut rng = Rng::new(1);
+        let lens: Vec<usize> = (0..1000).map(|_| begun(&heard, &mut rng).len()).collect();
+        assert_eq!(Vec::from_iter((1..=42).filter(|len| !lens.contains(len))), Vec::from_iter(25..33));
     }
 }
