@@ -244,9 +244,10 @@ fn benches_build(_: &Toolbox, _: Effort) -> Result<Vec<Command>, String> {
     Ok(vec![run::cargo(&["build", "--bench", "*"])])
 }
 
-/// Through its door, as anyone builds it.
+/// Through its door, as anyone builds it. What packs its modules is tested here, where it is built anyway: `cargo test` leaves it out.
 fn page(_: &Toolbox, _: Effort) -> Result<Vec<Command>, String> {
-    Ok(vec![run::cargo(&["run", "--quiet", "--package", "xtask", "--", "play", "--build-only"])])
+    let build = run::cargo(&["run", "--quiet", "--package", "xtask", "--", "play", "--build-only"]);
+    Ok(vec![build, run::cargo(&["test", "--package", "xtask-page"])])
 }
 
 fn web_check(_: &Toolbox, _: Effort) -> Result<Vec<Command>, String> {
