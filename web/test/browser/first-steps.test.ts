@@ -69,6 +69,19 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
       await copies('hello 1', 3);
     });
 
+  test('the way to a first topic, opened in another tab, changes nothing in this one', async () => {
+    await tab.has('.members');
+    await tab.look(`for (const { name } of await ottla.cluster.topics()) await ottla.cluster.deleteTopic(name)`);
+    await tab.has('.topic-choice a');
+    await tab.look(`
+      const link = root.querySelector('.topic-choice a');
+      link.addEventListener('click', event => event.preventDefault());
+      link.dispatchEvent(new MouseEvent('click', { ctrlKey: true, cancelable: true }));`);
+    await tab.show('topics');
+    await tab.has('[name=name]');
+    expect(await tab.look(`return root.activeElement.id`)).toBe('screen-title');
+  });
+
   test('what the brokers keep for themselves is shown, and nobody is asked to write to it', async () => {
     await tab.has('.members');
     await tab.look(`

@@ -45,6 +45,11 @@ export class ScreenView extends Screen {
     if (this.#isToNameTopic) void this.#goToName();
   }
 
+  /** With a key held the link opens elsewhere, and here nobody has asked for anything. */
+  readonly #onMakeTopic = ({ ctrlKey, metaKey, shiftKey, altKey }: MouseEvent) => {
+    this.#isToNameTopic = !(ctrlKey || metaKey || shiftKey || altKey);
+  };
+
   /** Who has asked to make a topic can type its name, once the form has come, unless they have gone on meanwhile. */
   async #goToName(): Promise<void> {
     const form = this.querySelector<Screen>('ottla-topic-form');
@@ -59,7 +64,7 @@ export class ScreenView extends Screen {
     if (topics.length === 0)
       return html`<p class="topic-choice">
         ${text('screen.no-topic')}
-        <a href=${addressOf('topics', undefined)} @click=${() => (this.#isToNameTopic = true)}>${text('screen.make-topic')}</a>
+        <a href=${addressOf('topics', undefined)} @click=${this.#onMakeTopic}>${text('screen.make-topic')}</a>
       </p>`;
     const choose = (event: Event) => this.session.select((event.target as HTMLSelectElement).value);
     return html`<label class="topic-choice">
