@@ -8,13 +8,13 @@ use std::{collections::VecDeque, time::Duration};
 use super::{
     arrivals::Arrival,
     batch::{ProducerBatch, bytes_to_reserve},
-    idempotence::Sequences,
+    idempotence::{Recipient, Sequences},
     partitioner::Partitioner,
 };
 use crate::{
     client::{ClientOptions, metadata::Leaders, turn::Turn},
     config::{batch::Compression, producer::Acks},
-    ids::{LeaderEpoch, PartitionIndex},
+    ids::PartitionIndex,
     sorted::SortedMap,
     time::Instant,
 };
@@ -241,9 +241,9 @@ impl Queue {
 
     /// Whether the batch would be kept before an earlier one that waits for the next epoch: only a leader that knows the producer
     /// refuses it for the gap.
-    pub fn would_overtake(&self, index: usize, leader: LeaderEpoch) -> bool {
+    pub fn would_overtake(&self, index: usize, to: Recipient) -> bool {
         self.sequences.is_broken
-            && self.sequences.known_to != Some(leader)
+            && self.sequences.known_to != Some(to)
             && self.tried().position(|batch| batch.stamp.is_some()) == Some(index)
             && self.tried().take(index).any(|batch| batch.settings.acks == Acks::All)
     }

@@ -2,10 +2,10 @@
 //! Java client's `TransactionManager`; its transactions are in `transaction.rs`).
 //!
 //! - A batch keeps its stamp for as long as it may have arrived: sent again, it is the same batch.
-//! - Each leader of a partition is sent one batch at a time until it has kept one. It takes any sequence of a producer that it
-//!   does not know, as one that is new or whose last batch lies before its log: had it refused the first batch and taken the
-//!   second, the first could only come behind it. That is left where a broker forgets the producer unnoticed: by
-//!   `producer.id.expiration.ms`, or between two of its terms.
+//! - Each leader of a partition is sent one batch at a time until it has kept one that came over this connection. It takes any
+//!   sequence of a producer that it does not know, as one that is new or whose last batch lies before its log: had it refused the
+//!   first batch and taken the second, the first could only come behind it. That is left where a broker forgets the producer
+//!   unnoticed: by `producer.id.expiration.ms`, or between two of its terms while the connection stays.
 //! - From then on batches that were not sent before follow one another without waiting. One that is sent again waits until
 //!   those before it are answered, or it would be refused for the gap.
 //! - No more than four follow one that is unanswered, over whichever connection: the next leader may take them while it is still
@@ -36,7 +36,6 @@ use crate::{
     client::{
         ClientError,
         message::{Answer, Head},
-        metadata::Place,
         turn::Turn,
     },
     config::producer::IDEMPOTENT_IN_FLIGHT_MAX,
@@ -53,6 +52,14 @@ pub(super) struct Identity {
     pub epoch: ProducerEpoch,
 }
 
+/// Whom a batch is sent to. Over another connection a broker may have come back, followed, and begun its log anew, while it is
+/// still told as the leader of its former term.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct Recipient {
+    pub leader_epoch: LeaderEpoch,
+    pub connection: ConnectionId,
+}
+
 /// How far the sequences of a partition are.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Sequences {
@@ -66,7 +73,7 @@ pub(super) struct Sequences {
     /// One is missing for good.
     pub is_broken: bool,
     /// The leader that last kept a batch of this producer id, in whichever epoch, and so refuses what comes behind a gap.
-    pub known_to: Option<LeaderEpoch>,
+    pub known_to: Option<Recipient>,
 }
 
 impl Sequences {
@@ -80,7 +87,7 @@ impl Sequences {
     /// The answer to a batch that was given up may come when another producer id counts, or for a topic that is no more.
     pub fn on_kept(&mut self, sent: &SentBatch) {
         if self.counted.is_some_and(|identity| (Some(identity.id), self.topic) == (sent.producer, sent.topic_id)) {
-            self.known_to = Some(sent.leader_epoch);
+            self.known_to = Some(sent.to);
         }
     }
 }
@@ -98,14 +105,14 @@ pub(in crate::client) struct Idempotence {
 }
 
 impl Idempotence {
-    /// Makes the batch at `index` ready to be sent to `place`; `first` is the first sequence of a new producer id. `false`:
+    /// Makes the batch at `index` ready to be sent `to` a leader; `first` is the first sequence of a new producer id. `false`:
     /// a producer id will be asked for first, or other batches of the partition are to be answered.
     pub(super) fn stamp(
         &mut self,
         sequences: &mut Sequences,
         batches: &mut VecDeque<ProducerBatch>,
         index: usize,
-        (place, first): (&Place, Sequence),
+        (to, first): (Recipient, Sequence),
         is_transactional: bool,
     ) -> Result<bool, ClientError> {
         if batches[index].stamp.is_some() {
@@ -135,7 +142,7 @@ impl Idempotence {
             *sequences = Sequences { counted: Some(identity), topic, next, stamped: 0, is_broken: false, known_to };
         }
         let oldest = batches.iter().take(index).find(|batch| batch.stamp.is_some());
-        let is_known = sequences.known_to == Some(place.leader_epoch);
+        let is_known = sequences.known_to == Some(to);
         let under_way_max = if is_known { IDEMPOTENT_IN_FLIGHT_MAX } else { 1 };
         if oldest.is_some_and(|oldest| sequences.stamped >= oldest.stamped_after + u64::from(under_way_max)) {
             return Ok(false);

@@ -11,6 +11,7 @@ use super::{
     Producer, addition,
     answer::{self, Outcome, Refusal, Told},
     batch::ProducerBatch,
+    idempotence::Recipient,
 };
 use crate::{
     client::{
@@ -24,7 +25,7 @@ use crate::{
     config::producer::Acks,
     effect::{Address, Frame},
     error::ErrorCode,
-    ids::{LeaderEpoch, PartitionIndex, ProducerId, TopicId},
+    ids::{PartitionIndex, ProducerId, TopicId},
     sorted::sort_by,
     time,
     wire::{
@@ -47,8 +48,7 @@ pub(super) struct Request {
 pub(super) struct SentBatch {
     pub topic: String,
     pub topic_id: TopicId,
-    /// Of whom it was meant for.
-    pub leader_epoch: LeaderEpoch,
+    pub to: Recipient,
     pub partition: PartitionIndex,
     pub number: u64,
     /// Of its stamp, if it had one.
@@ -143,13 +143,14 @@ impl Producer {
         let mut load = Load::default();
         let (mut sent, mut topics) = (Vec::new(), Vec::new());
         for next in next {
-            let Some(batch) = self.admit(turn, next, &mut load) else { continue };
+            let to = Recipient { leader_epoch: next.place.leader_epoch, connection: connection.id() };
+            let Some(batch) = self.admit(turn, next, to, &mut load) else { continue };
             let (producer, mut records) = (batch.stamp.map(|stamp| stamp.producer_id), Frame::default());
             batch.sealed().iter().for_each(|batch| batch.push_to(&mut records));
             push(&mut topics, next, records);
             let Next { topic, partition, number, place, .. } = next;
-            let (topic, topic_id, leader_epoch) = (topic.clone(), place.topic_id, place.leader_epoch);
-            sent.push(SentBatch { topic, topic_id, leader_epoch, partition: *partition, number: *number, producer });
+            let (topic, topic_id) = (topic.clone(), place.topic_id);
+            sent.push(SentBatch { topic, topic_id, to, partition: *partition, number: *number, producer });
         }
         let Some(acks) = load.acks else { return };
         self.has_moved = true;
@@ -187,8 +188,8 @@ impl Producer {
     }
 
     /// The batch, if it may go with those before it. It is on its way then.
-    fn admit(&mut self, turn: &mut Turn<'_>, next: &Next, load: &mut Load) -> Option<&ProducerBatch> {
-        let Next { topic, partition, number, place, .. } = next;
+    fn admit(&mut self, turn: &mut Turn<'_>, next: &Next, to: Recipient, load: &mut Load) -> Option<&ProducerBatch> {
+        let Next { topic, partition, number, .. } = next;
         let queue = self.accumulator.queue(topic, *partition)?;
         let index = queue.batches.iter().position(|batch| batch.number == *number)?;
         let batch = &queue.batches[index];
@@ -197,12 +198,12 @@ impl Producer {
         if load.acks.is_some_and(|acks| acks != wanted || load.bytes + size > bytes_max) {
             return None;
         }
-        if queue.would_overtake(index, place.leader_epoch) {
+        if queue.would_overtake(index, to) {
             self.on_miscounted(turn, (topic, *partition, *number), ErrorCode::OutOfOrderSequenceNumber.into());
             return None;
         }
         if turn.options.producer.is_idempotent && wanted == Acks::All {
-            let to = (place, turn.options.first_sequence);
+            let to = (to, turn.options.first_sequence);
             let is_transactional = turn.options.producer.is_transactional();
             match self.idempotence.stamp(&mut queue.sequences, &mut queue.batches, index, to, is_transactional) {
                 Ok(true) => self.transactions.has_sent = true,

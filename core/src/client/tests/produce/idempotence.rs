@@ -119,6 +119,24 @@ fn nothing_follows_to_a_new_leader_until_it_has_kept_a_batch() {
     }
 }
 
+/// The broker may have come back and forgotten the producer, and lead again between two batches.
+#[test]
+fn nothing_follows_over_a_new_connection_until_a_batch_is_kept() {
+    let mut stage = Stage::new(Script::default());
+    assert_eq!(produce(&mut stage, "first"), kept(0));
+    let connection = stage.script.heard_of(Api::Produce)[0].connection;
+    stage.input(Input::Closed { connection });
+    stage.script.next(Api::Produce, Reaction::Silence);
+    let calls: Vec<CallId> = ["a", "b"].map(|value| ask(&mut stage, value)).into();
+    stage.pass(Duration::from_secs(2));
+    let [_, alone] = stage.script.heard_of(Api::Produce)[..] else { panic!("b waits") };
+    let alone = alone.clone();
+    answer(&mut stage, &alone);
+    for (offset, call) in (1..).zip(calls) {
+        assert_eq!(first(stage.until_answered(call)), kept(offset));
+    }
+}
+
 /// A leader that does not know the producer would take it as it is, and the one before it only behind it.
 #[test]
 fn a_batch_behind_one_that_waits_for_the_next_epoch_is_not_offered_to_a_new_leader() {
