@@ -34,6 +34,8 @@ pub(super) struct Exchanges {
     of: SortedMap<(u32, RequestId), ConnectionId>,
     /// What is parked, by when it must have left.
     parked: SortedSet<(Instant, u32, RequestId)>,
+    /// Whose high watermark rose last, and when. Bytes that come just as a Fetch's time is over were not there for it.
+    risen: Option<(u32, Instant)>,
     /// Written in this step.
     written: Vec<(ConnectionId, Bytes)>,
     closed: Vec<ConnectionId>,
@@ -148,8 +150,9 @@ impl Exchanges {
                 }
             }
             Event::RequestReleased { request, expired } => {
+                let is_in_vain = expired && self.risen != Some((server, at));
                 if let Some(asked) = self.asked(server, request)
-                    && let Some((until, is_wished)) = asked.release(expired)
+                    && let Some((until, is_wished)) = asked.release(is_in_vain)
                 {
                     self.parked.remove(&(until, server, request));
                     if expired && is_wished && at < until {
@@ -163,6 +166,7 @@ impl Exchanges {
                 let waiting = self.connections.values_mut().flat_map(|connection| connection.waiting.iter_mut());
                 waiting.for_each(|asked| asked.note_reached(id, from));
             }
+            Event::HighWatermarkMoved { .. } => self.risen = Some((server, at)),
             Event::ResponseQueued { request, .. } => {
                 let replicas = self.replicas;
                 if let Some(asked) = self.asked(server, request) {

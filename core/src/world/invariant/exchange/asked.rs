@@ -151,9 +151,10 @@ impl Asked {
         until
     }
 
-    /// Gives until when it could have been parked, and whether that was its own wish.
-    pub fn release(&mut self, expired: bool) -> Option<(Instant, bool)> {
-        self.has_waited |= expired && self.is_parked_as_wished && matches!(self.wish, Wish::Fetch { .. });
+    /// Gives until when it could have been parked, and whether that was its own wish. `is_in_vain`: its time is over, and nothing came
+    /// at that moment.
+    pub fn release(&mut self, is_in_vain: bool) -> Option<(Instant, bool)> {
+        self.has_waited |= is_in_vain && self.is_parked_as_wished && matches!(self.wish, Wish::Fetch { .. });
         Some((self.parked_until.take()?, self.is_parked_as_wished))
     }
 

@@ -79,6 +79,31 @@ fn who_waits_leaves_neither_early_nor_late() {
     assert!(exchanges.parked.is_empty());
 }
 
+/// A broker that wakes from a pause does both in one turn.
+#[test]
+fn a_fetch_may_be_out_of_time_with_bytes_that_came_just_then() {
+    let mut batch = BatchBuilder::new(Compression::None);
+    batch.append(Timestamp(1), None, Some(&[0; 1_000]), &[]);
+    let mut told = FetchResponse::default();
+    told.responses.push(Default::default());
+    told.responses[0].partitions.push(Default::default());
+    told.responses[0].partitions[0].records = Some(batch.finish(None).to_bytes());
+    let (request, topic) = (RequestId(1), crate::ids::TopicId::ZERO);
+    for (risen_at, expected) in [(600_000, Ok(())), (599_999, Err("P2"))] {
+        let mut exchanges = asked();
+        for (at, event) in [
+            (1_000, Event::RequestParked { request, why: WaitReason::MoreBytes }),
+            (risen_at, Event::HighWatermarkMoved { topic, partition: 0, from: 0, to: 1 }),
+            (600_000, Event::RequestReleased { request, expired: true }),
+            (600_000, Event::ResponseQueued { request, processor: 0 }),
+        ] {
+            exchanges.on_event(0, Instant(at), &event, |_| Reach::default()).unwrap();
+        }
+        exchanges.on_frame(CONNECTION, message::response_frame(Api::Fetch, 18, 41, &told).unwrap().to_bytes());
+        assert_eq!(exchanges.settle(Instant(600_000), &[]).map_err(|(code, _)| code), expected);
+    }
+}
+
 #[test]
 fn a_damaged_batch_is_found_behind_a_sound_one() {
     let mut batch = BatchBuilder::new(Compression::None);
