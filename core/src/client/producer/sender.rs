@@ -203,9 +203,9 @@ impl Producer {
             return None;
         }
         if turn.options.producer.is_idempotent && wanted == Acks::All {
-            let to = (to, turn.options.first_sequence);
+            let aim = (to, turn.options.first_sequence);
             let is_transactional = turn.options.producer.is_transactional();
-            match self.idempotence.stamp(&mut queue.sequences, &mut queue.batches, index, to, is_transactional) {
+            match self.idempotence.stamp(&mut queue.sequences, &mut queue.batches, index, aim, is_transactional) {
                 Ok(true) => self.transactions.has_sent = true,
                 Ok(false) => return None,
                 Err(why) => {
