@@ -52,11 +52,11 @@ export class ScreenView extends Screen {
 
   /** Who has asked to make a topic can type its name, once the form has come, unless they have gone on meanwhile. */
   async #goToName(): Promise<void> {
-    const form = this.querySelector<Screen>('ottla-topic-form');
-    if (!form) return;
+    const screen = loaded.get(this.at);
+    if (!screen?.firstField) return;
     this.#isToNameTopic = false;
-    await form.updateComplete;
-    if (this.querySelector('#screen-title:focus')) form.querySelector('input')?.focus();
+    const field = await screen.firstField(this);
+    if (this.querySelector('#screen-title:focus')) field?.focus();
   }
 
   #topics() {

@@ -16,6 +16,8 @@ import type { Session } from '../session.js';
 export interface LoadedScreen {
   /** Everything below the screen's title. Called again whenever the session or what it follows changes. */
   show(session: Session): TemplateResult;
+  /** Where somebody types who has come to make something, once that is there among what is `shown`. */
+  firstField?(shown: Element): Promise<HTMLElement | null>;
   /** Elements that it is made of, by their tags. */
   elements?: Record<string, CustomElementConstructor>;
   /** Stylesheets, as text. */

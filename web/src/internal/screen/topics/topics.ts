@@ -10,6 +10,11 @@ import { TopicList } from './topic-list.js';
 export const screen: LoadedScreen = {
   words: { en: topicsEn, 'zh-Hans': topicsZhHans },
   styles: [styles],
+  async firstField(shown) {
+    const form = shown.querySelector<TopicForm>('ottla-topic-form');
+    await form?.updateComplete;
+    return form?.querySelector('input') ?? null;
+  },
   elements: { 'ottla-topic-form': TopicForm, 'ottla-topic-head': TopicHead, 'ottla-topic-list': TopicList },
   show: session => html`
     <div class="columns inner">
