@@ -34,8 +34,6 @@ pub(super) struct Exchanges {
     of: SortedMap<(u32, RequestId), ConnectionId>,
     /// What is parked, by when it must have left.
     parked: SortedSet<(Instant, u32, RequestId)>,
-    /// Whose high watermark rose last, and when. Bytes that come just as a Fetch's time is over were not there for it.
-    risen: Option<(u32, Instant)>,
     /// Written in this step.
     written: Vec<(ConnectionId, Bytes)>,
     closed: Vec<ConnectionId>,
@@ -150,9 +148,8 @@ impl Exchanges {
                 }
             }
             Event::RequestReleased { request, expired } => {
-                let is_in_vain = expired && self.risen != Some((server, at));
                 if let Some(asked) = self.asked(server, request)
-                    && let Some((until, is_wished)) = asked.release(is_in_vain)
+                    && let Some((until, is_wished)) = asked.release(expired)
                 {
                     self.parked.remove(&(until, server, request));
                     if expired && is_wished && at < until {
@@ -166,7 +163,14 @@ impl Exchanges {
                 let waiting = self.connections.values_mut().flat_map(|connection| connection.waiting.iter_mut());
                 waiting.for_each(|asked| asked.note_reached(id, from));
             }
-            Event::HighWatermarkMoved { .. } => self.risen = Some((server, at)),
+            Event::HighWatermarkMoved { topic, partition, .. } => {
+                self.on_risen(server, at, TopicPartition { topic, partition });
+            }
+            Event::BatchesRead { request, topic, partition, bytes, .. } => {
+                if let Some(asked) = self.asked(server, request) {
+                    asked.note_read(TopicPartition { topic, partition }, bytes);
+                }
+            }
             Event::ResponseQueued { request, .. } => {
                 let replicas = self.replicas;
                 if let Some(asked) = self.asked(server, request) {
@@ -210,6 +214,16 @@ impl Exchanges {
             }
         }
         Ok(())
+    }
+
+    /// A broker that wakes from a pause may raise a watermark before it looks at whose time is over.
+    fn on_risen(&mut self, server: u32, at: Instant, id: TopicPartition) {
+        let due: Vec<_> = self.parked.iter().take_while(|(until, ..)| *until <= at).copied().collect();
+        for (.., request) in due.into_iter().filter(|(_, of, _)| *of == server) {
+            if let Some(asked) = self.asked(server, request) {
+                asked.note_late(id);
+            }
+        }
     }
 
     fn on_received(&mut self, server: u32, request: RequestId, id: ConnectionId, correlation: i32) -> Checked {

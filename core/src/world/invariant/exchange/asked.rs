@@ -96,6 +96,10 @@ pub(super) struct Asked {
     first_parked_at: Option<Instant>,
     /// It waited for more bytes to the end.
     has_waited: bool,
+    /// Partitions that got more only when its time was over.
+    late: Vec<TopicPartition>,
+    /// What it is given of those: that need not have been there while it waited.
+    late_bytes: usize,
     /// When its answer was decided.
     concluded_at: Option<Instant>,
 }
@@ -127,6 +131,8 @@ impl Asked {
             is_parked_as_wished: false,
             first_parked_at: None,
             has_waited: false,
+            late: Vec::new(),
+            late_bytes: 0,
             concluded_at: None,
         }
     }
@@ -151,11 +157,20 @@ impl Asked {
         until
     }
 
-    /// Gives until when it could have been parked, and whether that was its own wish. `is_in_vain`: its time is over, and nothing came
-    /// at that moment.
-    pub fn release(&mut self, is_in_vain: bool) -> Option<(Instant, bool)> {
-        self.has_waited |= is_in_vain && self.is_parked_as_wished && matches!(self.wish, Wish::Fetch { .. });
+    /// Gives until when it could have been parked, and whether that was its own wish.
+    pub fn release(&mut self, expired: bool) -> Option<(Instant, bool)> {
+        self.has_waited |= expired && self.is_parked_as_wished && matches!(self.wish, Wish::Fetch { .. });
         Some((self.parked_until.take()?, self.is_parked_as_wished))
+    }
+
+    pub fn note_late(&mut self, id: TopicPartition) {
+        self.late.push(id);
+    }
+
+    pub fn note_read(&mut self, id: TopicPartition, bytes: u32) {
+        if self.late.contains(&id) {
+            self.late_bytes += bytes as usize;
+        }
     }
 
     /// The answer is decided.
@@ -257,7 +272,7 @@ impl Asked {
             0 if !says_more && at < self.came_at + patience => {
                 format!("is answered with nothing before {patience:?} are over")
             }
-            _ if self.has_waited && bytes > bytes_min as usize + EMPTY_FETCH_BYTES => {
+            _ if self.has_waited && bytes > self.late_bytes + bytes_min as usize + EMPTY_FETCH_BYTES => {
                 "waited to the end though there were bytes for it".to_owned()
             }
             _ => return Ok(()),

@@ -81,7 +81,7 @@ fn who_waits_leaves_neither_early_nor_late() {
 
 /// A broker that wakes from a pause does both in one turn.
 #[test]
-fn a_fetch_may_be_out_of_time_with_bytes_that_came_just_then() {
+fn a_fetch_may_be_out_of_time_only_with_bytes_that_came_too_late() {
     let mut batch = BatchBuilder::new(Compression::None);
     batch.append(Timestamp(1), None, Some(&[0; 1_000]), &[]);
     let mut told = FetchResponse::default();
@@ -89,12 +89,13 @@ fn a_fetch_may_be_out_of_time_with_bytes_that_came_just_then() {
     told.responses[0].partitions.push(Default::default());
     told.responses[0].partitions[0].records = Some(batch.finish(None).to_bytes());
     let (request, topic) = (RequestId(1), crate::ids::TopicId::ZERO);
-    for (risen_at, expected) in [(600_000, Ok(())), (599_999, Err("P2"))] {
+    for (risen_at, partition, expected) in [(600_000, 0, Ok(())), (500_999, 0, Err("P2")), (600_000, 1, Err("P2"))] {
         let mut exchanges = asked();
         for (at, event) in [
             (1_000, Event::RequestParked { request, why: WaitReason::MoreBytes }),
-            (risen_at, Event::HighWatermarkMoved { topic, partition: 0, from: 0, to: 1 }),
+            (risen_at, Event::HighWatermarkMoved { topic, partition, from: 0, to: 1 }),
             (600_000, Event::RequestReleased { request, expired: true }),
+            (600_000, Event::BatchesRead { request, topic, partition: 0, offset: 0, bytes: 1_070 }),
             (600_000, Event::ResponseQueued { request, processor: 0 }),
         ] {
             exchanges.on_event(0, Instant(at), &event, |_| Reach::default()).unwrap();
