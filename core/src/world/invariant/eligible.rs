@@ -26,10 +26,12 @@ pub(super) struct Eligibility {
     cleared: SortedMap<Arc<str>, Offset>,
     /// Of each partition, the last record that said anything of who may lead it.
     changed: SortedMap<TopicPartition, Offset>,
-    /// For some time none were kept at all: the last one in sync stays so then, however it comes back.
-    pub were_turned_off: bool,
+    /// Until when none were kept at all, the last time: the last one in sync stays so then, however it comes back.
+    off_until: Option<Offset>,
     /// Of each replica, the last record that had it in sync.
     in_sync: SortedMap<(TopicPartition, BrokerId), Offset>,
+    /// Of each that is in sync no more, the record that took it out.
+    left: SortedMap<(TopicPartition, BrokerId), Offset>,
     unregistered: SortedSet<BrokerId>,
     /// Of each broker, the last record that registered it when it was unregistered.
     returned: SortedMap<BrokerId, Offset>,
@@ -50,18 +52,24 @@ impl Eligibility {
                     let id = TopicPartition { topic: of.topic_id, partition: of.partition_id };
                     self.on_in_sync(id, &of.isr, record.offset);
                 }
-                Some(MetadataRecord::FeatureLevel(of)) => {
-                    self.were_turned_off |= *of.name == *ELIGIBLE_LEADER_REPLICAS && of.feature_level == 0;
+                Some(MetadataRecord::FeatureLevel(of)) if *of.name == *ELIGIBLE_LEADER_REPLICAS => {
+                    self.off_until = match of.feature_level {
+                        0 => Some(Offset::MAX),
+                        _ => self.off_until.map(|until| until.min(record.offset)),
+                    };
                 }
                 Some(MetadataRecord::PartitionChange(of)) => {
                     let id = TopicPartition { topic: of.topic_id, partition: of.partition_id };
                     self.reverts.entry(id).or_default().on_change(&of);
                     // Who had stayed in sync without leading, while none were kept, may go after a clearing.
-                    let may_have_stayed = self.were_turned_off && of.leader == PartitionChangeRecord::default().leader;
+                    let may_have_stayed =
+                        self.were_turned_off() && of.leader == PartitionChangeRecord::default().leader;
                     let says_who = of.isr.as_ref().is_some_and(|in_sync| !(in_sync.is_empty() && may_have_stayed));
                     if says_who || of.eligible_leader_replicas.is_some() || of.last_known_elr.is_some() {
                         self.changed.insert(id, record.offset);
-                        self.on_in_sync(id, &of.isr.unwrap_or_default(), record.offset);
+                    }
+                    if let Some(in_sync) = &of.isr {
+                        self.on_in_sync(id, in_sync, record.offset);
                     }
                 }
                 _ => {}
@@ -72,7 +80,16 @@ impl Eligibility {
     fn on_in_sync(&mut self, id: TopicPartition, replicas: &[BrokerId], at: Offset) {
         for replica in replicas {
             self.in_sync.insert((id, *replica), at);
+            self.left.remove(&(id, *replica));
         }
+        let known = self.in_sync.range((id, BrokerId(0))..=(id, BrokerId(i32::MAX)));
+        for (replica, _) in known.filter(|(_, last)| **last < at) {
+            self.left.entry(*replica).or_insert(at);
+        }
+    }
+
+    pub fn were_turned_off(&self) -> bool {
+        self.off_until.is_some()
     }
 
     /// How many of `replicas` have been in sync since `replica` last was.
@@ -91,13 +108,21 @@ impl Eligibility {
         self.in_sync.get(&(id, replica)).is_some_and(|last| self.returned.get(&replica) > Some(last))
     }
 
+    /// Whether an operator's word has kept it from being eligible since it last was in sync, whatever it has.
+    pub fn is_forgotten(&self, image: &Image, id: TopicPartition, replica: BrokerId) -> bool {
+        let forgotten_until = self.last_clearing(image, id).max(self.off_until);
+        self.left.get(&(id, replica)).is_some_and(|left| forgotten_until > Some(*left)) || self.is_given_up(id, replica)
+    }
+
+    fn last_clearing(&self, image: &Image, id: TopicPartition) -> Option<Offset> {
+        self.cleared.get(image.topic(id.topic)?.name()).max(self.cleared.get("")).copied()
+    }
+
     /// Whether nobody is in sync, eligible or known to have led last, and a clearing had the last word on that.
     pub fn has_left_nobody(&self, image: &Image, id: TopicPartition) -> bool {
-        let topic = image.topics().iter().find(|topic| topic.id() == id.topic);
-        let (Some(topic), Some(decided)) = (topic, image.partition(id)) else { return false };
-        let cleared = self.cleared.get(topic.name()).max(self.cleared.get(""));
+        let Some(decided) = image.partition(id) else { return false };
         let mut who = decided.in_sync.iter().chain(&decided.eligible).chain(&decided.last_known_eligible);
-        who.next().is_none() && cleared > self.changed.get(&id)
+        who.next().is_none() && self.last_clearing(image, id) > self.changed.get(&id).copied()
     }
 }
 
@@ -152,6 +177,27 @@ mod tests {
         assert!(!is_given_up(1, &[gone(2), comes(2)]));
         assert!(!is_given_up(2, &[gone(2), comes(2)]), "it never had anything");
         assert!(!is_given_up(1, &[gone(1), comes(1), MetadataRecord::PartitionChange(back)]));
+    }
+
+    #[test]
+    fn only_who_is_out_of_sync_is_forgotten_by_a_clearing_or_while_none_are_kept() {
+        let in_sync = |who: i32| {
+            let change = PartitionChangeRecord { topic_id: ID.topic, partition_id: 0, ..Default::default() };
+            MetadataRecord::PartitionChange(PartitionChangeRecord { isr: Some(vec![BrokerId(who)]), ..change })
+        };
+        let cleared = |name: &str| MetadataRecord::ClearElr(ClearElrRecord { topic_name: name.into() });
+        let kept = |feature_level| {
+            MetadataRecord::FeatureLevel(FeatureLevelRecord { name: ELIGIBLE_LEADER_REPLICAS.into(), feature_level })
+        };
+        let is_forgotten = |later: &[MetadataRecord]| {
+            let (eligibility, image) = after(later);
+            eligibility.is_forgotten(&image, ID, BrokerId(1))
+        };
+        assert!(is_forgotten(&[in_sync(2), cleared("t"), in_sync(3)]));
+        assert!(is_forgotten(&[in_sync(2), kept(0)]) && is_forgotten(&[kept(0), in_sync(2), kept(1)]));
+        assert!(!is_forgotten(&[in_sync(2), cleared("another"), kept(1)]));
+        assert!(!is_forgotten(&[cleared("t"), kept(0), kept(1), in_sync(2), kept(1)]), "it left after all that");
+        assert!(!is_forgotten(&[in_sync(2), cleared("t"), in_sync(1)]), "it is back");
     }
 
     #[test]

@@ -120,7 +120,7 @@ impl Invariants {
             self.mark("an unclean election");
         }
         let is_suspect = self.replication.losses.is_suspect(id, index_of(server));
-        if is_unclean || self.damage.is_in_log(server, id) || is_suspect && self.quorum.eligibility.were_turned_off {
+        if is_unclean || self.damage.is_in_log(server, id) || is_suspect && self.quorum.eligibility.were_turned_off() {
             self.replication.losses.suspect(id, index_of(server), Evidence::InItsLog);
             self.replication.losses.expose(id);
         }

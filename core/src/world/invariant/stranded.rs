@@ -1,8 +1,9 @@
 //! Partitions that nobody may lead though every broker is there. They wait for an operator who says that whoever is left will do.
 //!
 //! Kafka comes to that in four ways: all who had everything may have lost it (`losses.rs`); who led last has lost its disk, and the others
-//! who were eligible have ended uncleanly; somebody has changed `min.insync.replicas` while nobody was in sync (`eligible.rs`); or eligible
-//! replicas were turned off and the last one in sync has lost its disk. A world's operator acts on these, and on no other.
+//! who were eligible have ended uncleanly or were forgotten at an operator's word; somebody has changed `min.insync.replicas` while nobody
+//! was in sync (both `eligible.rs`); or eligible replicas were turned off and the last one in sync has lost its disk. A world's operator
+//! acts on these, and on no other.
 //! Where a disk was lost that is true of Kafka's controller alone: its brokers would tell it of the new one (`controller/directories.rs`).
 
 use super::{Invariants, in_sync, quorum};
@@ -30,10 +31,11 @@ impl Invariants {
             let may_none_be_eligible = decided.replicas.iter().all(|replica| {
                 let later = eligibility.in_sync_after(id, *replica, &decided.replicas);
                 losses.may_be_passed_over(id, replica.0 as u32 - 1, later)
+                    || eligibility.is_forgotten(image, id, *replica)
             });
             let is_excused = is_last_leader_gone && may_none_be_eligible
                 || eligibility.has_left_nobody(image, id)
-                || eligibility.were_turned_off && is_last_suspect;
+                || eligibility.were_turned_off() && is_last_suspect;
             if self.replication.must_keep(id) && !is_excused {
                 self.violated(now, "L2", format!("{id:?}: nobody may lead, and nothing was lost: {decided:?}"));
             }
