@@ -149,7 +149,7 @@ impl Exchanges {
             }
             Event::RequestReleased { request, expired } => {
                 if let Some(asked) = self.asked(server, request)
-                    && let Some((until, is_wished)) = asked.release(expired)
+                    && let Some((until, is_wished)) = asked.release(at, expired)
                 {
                     self.parked.remove(&(until, server, request));
                     if expired && is_wished && at < until {
@@ -221,7 +221,7 @@ impl Exchanges {
         let due: Vec<_> = self.parked.iter().take_while(|(until, ..)| *until <= at).copied().collect();
         for (.., request) in due.into_iter().filter(|(_, of, _)| *of == server) {
             if let Some(asked) = self.asked(server, request) {
-                asked.note_late(id);
+                asked.note_late(at, id);
             }
         }
     }

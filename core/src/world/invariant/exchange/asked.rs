@@ -96,8 +96,8 @@ pub(super) struct Asked {
     first_parked_at: Option<Instant>,
     /// It waited for more bytes to the end.
     has_waited: bool,
-    /// Partitions that got more only when its time was over.
-    late: Vec<TopicPartition>,
+    /// Partitions that got more when its time was over, and when. Only those of the moment at which it leaves count.
+    late: Vec<(Instant, TopicPartition)>,
     /// What it is given of those: that need not have been there while it waited.
     late_bytes: usize,
     /// When its answer was decided.
@@ -158,17 +158,20 @@ impl Asked {
     }
 
     /// Gives until when it could have been parked, and whether that was its own wish.
-    pub fn release(&mut self, expired: bool) -> Option<(Instant, bool)> {
+    pub fn release(&mut self, at: Instant, expired: bool) -> Option<(Instant, bool)> {
+        if self.is_parked_as_wished {
+            self.late.retain(|(risen_at, _)| *risen_at == at);
+        }
         self.has_waited |= expired && self.is_parked_as_wished && matches!(self.wish, Wish::Fetch { .. });
         Some((self.parked_until.take()?, self.is_parked_as_wished))
     }
 
-    pub fn note_late(&mut self, id: TopicPartition) {
-        self.late.push(id);
+    pub fn note_late(&mut self, at: Instant, id: TopicPartition) {
+        self.late.push((at, id));
     }
 
     pub fn note_read(&mut self, id: TopicPartition, bytes: u32) {
-        if self.late.contains(&id) {
+        if self.late.iter().any(|(_, late)| *late == id) {
             self.late_bytes += bytes as usize;
         }
     }

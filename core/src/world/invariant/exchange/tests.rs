@@ -89,7 +89,7 @@ fn a_fetch_may_be_out_of_time_only_with_bytes_that_came_too_late() {
     told.responses[0].partitions.push(Default::default());
     told.responses[0].partitions[0].records = Some(batch.finish(None).to_bytes());
     let (request, topic) = (RequestId(1), crate::ids::TopicId::ZERO);
-    for (risen_at, partition, expected) in [(600_000, 0, Ok(())), (500_999, 0, Err("P2")), (600_000, 1, Err("P2"))] {
+    for (risen_at, partition, expected) in [(600_000, 0, Ok(())), (599_999, 0, Err("P2")), (600_000, 1, Err("P2"))] {
         let mut exchanges = asked();
         for (at, event) in [
             (1_000, Event::RequestParked { request, why: WaitReason::MoreBytes }),
