@@ -113,6 +113,7 @@ impl Broker {
     pub fn join(&mut self, member: Member) {
         self.topics.enter_cluster();
         self.waits.peer.join(member);
+        self.network.expect_peers();
         // Who is served is known once the controller has unfenced this broker.
         self.is_open = false;
     }

@@ -1,5 +1,6 @@
 //! Handlers: Kafka's IO threads, as slots. One is taken from the moment a request is dequeued until its append is
-//! applied and its commit is issued; there are `num.io.threads` of them.
+//! applied and its commit is issued; there are `num.io.threads` of them. The controller has as many of its own (`ControllerServer`), so that
+//! no crowd of clients costs a leader its epoch or a broker its session (L13).
 //!
 //! Differs from Kafka: waiting for storage is a row of `wait/`, so it holds no slot.
 
@@ -13,7 +14,7 @@ use super::{
     },
     decide::refuse,
     peer::{self, is_of_metadata_log},
-    request_queue::{Request, RequestQueue},
+    request_queue::{Request, RequestQueue, Role},
     stages::StageTimes,
     wait::{Released, Waits, asking::Verified, unanswered::UnansweredAppends, unpacking::Unpacking},
 };
@@ -33,10 +34,13 @@ const QUEUED_BYTES_MAX: u64 = 64 * 1024 * 1024;
 /// With more bytes than this being loaded, clients' Fetches stay there. A load goes on when its connection has ended (P3).
 const LOADING_BYTES_MAX: u64 = 128 * 1024 * 1024;
 
-/// What every slot works on, and when that is done.
+/// What a handler works on, and when that is done.
+type Slot = Option<(Instant, Request)>;
+
+/// Of each role, as many slots as were ever taken at once.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Handlers {
-    slots: Vec<Option<(Instant, Request)>>,
+    slots: [Vec<Slot>; 2],
 }
 
 impl Handlers {
@@ -49,12 +53,11 @@ impl Handlers {
         unanswered: &UnansweredAppends,
         stages: StageTimes,
     ) {
+        if topics.dir.queued_bytes() > 2 * QUEUED_BYTES_MAX {
+            return;
+        }
         let now = turn.now.monotonic;
         let count = topics.catalog.config.io_threads as usize;
-        if self.slots.len() < count {
-            self.slots.resize(count, None);
-        }
-        let is_resting = topics.dir.queued_bytes() > 2 * QUEUED_BYTES_MAX;
         let is_loading_much = topics.dir.loading_bytes() > LOADING_BYTES_MAX;
         // P1: a connection that has a Produce in hand has nothing but Produces.
         let may_go = |request: &Request| match request.ask.api {
@@ -62,37 +65,49 @@ impl Handlers {
             Api::Fetch if is_loading_much && request.ask.listener == Listener::Client => false,
             _ => !unanswered.holds_up(request.ask),
         };
-        for handler in 0..count {
-            if self.slots[handler].is_some() || is_resting {
-                continue;
+        for (role, first) in [(Role::Broker, 0), (Role::Controller, count)] {
+            let slots = &mut self.slots[role as usize];
+            for slot in 0..count {
+                if slots.get(slot).is_some_and(Option::is_some) {
+                    continue;
+                }
+                let Some(request) = queue.take_first(role, may_go) else { break };
+                turn.note(Event::RequestDequeued { request: request.ask.request, handler: (first + slot) as _ });
+                // P1: none is done before an earlier one of its connection.
+                let earlier =
+                    slots.iter().flatten().filter(|(_, other)| other.ask.connection == request.ask.connection);
+                let due = earlier.map(|(due, _)| *due).fold(now + stages.handle.draw(turn.rng), Instant::max);
+                match slots.get_mut(slot) {
+                    Some(free) => *free = Some((due, request)),
+                    None => slots.push(Some((due, request))),
+                }
             }
-            let Some(request) = queue.take_first(may_go) else { break };
-            turn.note(Event::RequestDequeued { request: request.ask.request, handler: handler as _ });
-            // P1: none is done before an earlier one of its connection.
-            let earlier =
-                self.slots.iter().flatten().filter(|(_, other)| other.ask.connection == request.ask.connection);
-            let due = earlier.map(|(due, _)| *due).fold(now + stages.handle.draw(turn.rng), Instant::max);
-            self.slots[handler] = Some((due, request));
         }
     }
 
     /// Of the requests whose work is done, the first.
     pub fn take_done(&mut self, now: Instant) -> Option<Request> {
-        let done = self.slots.iter_mut().filter(|slot| slot.as_ref().is_some_and(|(due, _)| *due <= now));
+        let done = self.slots.iter_mut().flatten().filter(|slot| slot.as_ref().is_some_and(|(due, _)| *due <= now));
         let first = done.min_by_key(|slot| slot.as_ref().map(|(due, request)| (*due, request.ask.request)))?;
         first.take().map(|(_, request)| request)
     }
 
     pub fn forget(&mut self, connection: ConnectionId) {
-        self.slots.iter_mut().for_each(|slot| _ = slot.take_if(|(_, request)| request.ask.connection == connection));
+        for slot in self.slots.iter_mut().flatten() {
+            slot.take_if(|(_, request)| request.ask.connection == connection);
+        }
     }
 
     pub fn requests(&self) -> impl Iterator<Item = RequestId> {
-        self.slots.iter().flatten().map(|(_, request)| request.ask.request)
+        self.taken().map(|(_, request)| request.ask.request)
     }
 
     pub fn next_deadline(&self) -> Option<Instant> {
-        self.slots.iter().flatten().map(|(due, _)| *due).min()
+        self.taken().map(|(due, _)| *due).min()
+    }
+
+    fn taken(&self) -> impl Iterator<Item = &(Instant, Request)> {
+        self.slots.iter().flatten().flatten()
     }
 }
 

@@ -7,6 +7,7 @@
 //! room keeps it, unless others wait long for that. And so is what one connection is answered at one moment.
 //!
 //! Differs from Kafka: a peer that closes its half of a connection gets no more answers, and a connection whose request waits is not idle.
+//! The members of a cluster reach each other at one listener, as controllers and as brokers. It has one processor, which no client holds up.
 
 mod audit;
 mod connection;
@@ -38,6 +39,8 @@ use crate::{
     turn::Turn,
 };
 
+/// In a cluster, that of the brokers' own listener. Clients' are behind it.
+const PEERS_PROCESSOR: u32 = 0;
 /// Connections at once. Kafka's `max.connections` has no bound unless told.
 const CONNECTIONS_MAX: usize = 10_000;
 /// A connection that may not go on is read no further than this.
@@ -79,7 +82,9 @@ pub(super) struct Network {
     stages: StageTimes,
     connections: SortedMap<ConnectionId, Connection>,
     processors: Vec<Processor>,
-    next_processor: u32,
+    has_peers: bool,
+    /// Clients that were dealt to a processor.
+    dealt: u32,
     room: Room,
     /// Those that have had their share of answers, and when they go on.
     resting: Option<(Instant, SortedSet<ConnectionId>)>,
@@ -95,7 +100,8 @@ impl Network {
             stages,
             connections: SortedMap::new(),
             processors: Vec::new(),
-            next_processor: 0,
+            has_peers: false,
+            dealt: 0,
             room: Room::new(limits.request_memory_max),
             resting: None,
             closed: Vec::new(),
@@ -103,10 +109,14 @@ impl Network {
         }
     }
 
+    /// Before any connection.
+    pub fn expect_peers(&mut self) {
+        self.has_peers = true;
+    }
+
     /// `from`: by which door, and what the transport calls the peer.
     pub fn on_opened(&mut self, turn: &mut Turn<'_>, config: &BrokerConfig, id: ConnectionId, from: (Listener, &str)) {
-        let processor = self.next_processor % config.network_threads;
-        self.next_processor = self.next_processor.wrapping_add(1);
+        let processor = self.deal(from.0, config);
         if self.processors.len() <= processor as usize {
             self.processors.resize_with(processor as usize + 1, Processor::default);
         }
@@ -118,6 +128,15 @@ impl Network {
         if self.idle_check_at.is_none() {
             self.idle_check_at = idle_max(config).map(|most| turn.now.monotonic + idle_check(most));
         }
+    }
+
+    fn deal(&mut self, listener: Listener, config: &BrokerConfig) -> u32 {
+        if listener == Listener::Broker {
+            return PEERS_PROCESSOR;
+        }
+        let next = self.dealt % config.network_threads;
+        self.dealt = self.dealt.wrapping_add(1);
+        u32::from(self.has_peers) + next
     }
 
     pub fn on_bytes(&mut self, id: ConnectionId, bytes: Bytes) {
@@ -194,7 +213,7 @@ impl Network {
                 return false;
             }
             Some((due, Work::Receive(request))) => {
-                if !queue.has_room(config.queued_requests_max) {
+                if !queue.has_room(request.ask.listener, config.queued_requests_max) {
                     processor.current = Some((due, Work::Receive(request)));
                     return false;
                 }

@@ -84,7 +84,7 @@ use super::{
 };
 use crate::{
     controller::{BrokerRegistrationRequest, Heartbeat, HeartbeatReply, supported_features},
-    effect::Address,
+    effect::{Address, Listener},
     error::ErrorCode,
     ids::{BrokerEpoch, BrokerId, DirectoryId, LeaderEpoch, ProducerId},
     log::layout::METADATA_TOPIC,
@@ -121,6 +121,15 @@ pub const LISTENER_NAME: &str = "CONTROLLER";
 /// Of the quorum's protocol, that this build speaks. From 1 on the log names its voters.
 pub const KRAFT_VERSIONS: KRaftVersionFeature =
     KRaftVersionFeature { min_supported_version: 0, max_supported_version: 1 };
+
+/// Whether Kafka's member would send it to a controller's listener, not to a broker's. Here both are one.
+pub(super) fn is_for_controller(ask: Ask, body: &Bytes) -> bool {
+    match (ask.listener, ask.api) {
+        (Listener::Client, _) => false,
+        (Listener::Broker, Api::Fetch) => decode(ask, body.clone()).is_ok_and(|fetch| is_of_metadata_log(&fetch)),
+        (Listener::Broker, api) => api.listener() == Listener::Broker,
+    }
+}
 
 /// What a node tells clients and its controller that it has: the controller's features, and the quorum's own.
 pub fn features_up_to(kraft_version_max: i16) -> Vec<SupportedFeature> {

@@ -1,12 +1,14 @@
-//! The queue between processors and handlers, bounded by `queued.max.requests`. A processor that finds it full is held up.
+//! The queue between processors and handlers. Each listener has `queued.max.requests` places in it, and a processor that finds none is
+//! held up.
 
 use std::{collections::VecDeque, net::IpAddr};
 
 use bytes::Bytes;
 use kafka_wire_core::StrBytes;
 
-use super::api::Ask;
+use super::{api::Ask, peer};
 use crate::{
+    effect::Listener,
     ids::{ConnectionId, RequestId},
     trace::Event,
     turn::Turn,
@@ -25,31 +27,41 @@ pub(super) struct Request {
     pub client_id: Option<StrBytes>,
 }
 
+/// Whose handlers a request waits for: the two of `process.roles`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Role {
+    Broker,
+    Controller,
+}
+
 #[derive(Clone, Debug, Default)]
 pub(super) struct RequestQueue {
-    waiting: VecDeque<Request>,
+    waiting: VecDeque<(Role, Request)>,
 }
 
 impl RequestQueue {
-    pub fn has_room(&self, requests_max: u32) -> bool {
-        self.waiting.len() < requests_max as usize
+    pub fn has_room(&self, listener: Listener, requests_max: u32) -> bool {
+        let of_listener = self.waiting.iter().filter(|(_, request)| request.ask.listener == listener);
+        self.waiting.len() < requests_max as usize || of_listener.count() < requests_max as usize
     }
 
     pub fn push(&mut self, turn: &mut Turn<'_>, request: Request) {
         let (id, depth) = (request.ask.request, self.waiting.len() as u32 + 1);
         turn.note(Event::RequestQueued { request: id, depth });
-        self.waiting.push_back(request);
+        let role = if peer::is_for_controller(request.ask, &request.body) { Role::Controller } else { Role::Broker };
+        self.waiting.push_back((role, request));
     }
 
     pub fn requests(&self) -> impl Iterator<Item = RequestId> {
-        self.waiting.iter().map(|request| request.ask.request)
+        self.waiting.iter().map(|(_, request)| request.ask.request)
     }
 
     pub fn forget(&mut self, connection: ConnectionId) {
-        self.waiting.retain(|request| request.ask.connection != connection);
+        self.waiting.retain(|(_, request)| request.ask.connection != connection);
     }
 
-    pub fn take_first(&mut self, may_go: impl Fn(&Request) -> bool) -> Option<Request> {
-        self.waiting.remove(self.waiting.iter().position(may_go)?)
+    pub fn take_first(&mut self, role: Role, may_go: impl Fn(&Request) -> bool) -> Option<Request> {
+        let first = self.waiting.iter().position(|(of, request)| *of == role && may_go(request))?;
+        self.waiting.remove(first).map(|(_, request)| request)
     }
 }

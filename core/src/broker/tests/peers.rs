@@ -9,7 +9,7 @@ use crate::{
         Broker, NetworkLimits,
         decide::Due,
         peer::{Asked, Lost, Member, Reply},
-        stages::StageTimes,
+        stages::{Span, StageTimes},
     },
     controller::{Controller, ControllerOptions, Image, Moment},
     decider::Decided,
@@ -32,7 +32,10 @@ struct Stage {
 impl Stage {
     /// With a connection at each door.
     fn new() -> Self {
-        let broker = Broker::new(TestBroker::new().topics, NetworkLimits::default(), StageTimes::default());
+        Self::of(Broker::new(TestBroker::new().topics, NetworkLimits::default(), StageTimes::default()))
+    }
+
+    fn of(broker: Broker) -> Self {
         let (rng, ids, trace) = (Rng::new(1), Ids::default(), Trace::new(BrokerId(1), 100));
         let mut stage = Self { broker, now: Instant(1_000), rng, ids, trace, effects: Vec::new() };
         let key = ReplicaKey { id: BrokerId(1), directory: DirectoryId([1; 16]) };
@@ -175,6 +178,36 @@ fn a_vote_is_for_who_stands_above_and_answered_by_it() {
     stage.turn(|broker, turn| broker.on_closed(turn, PEER));
     stage.turn(|broker, turn| broker.answer_peer(turn, request, reply));
     assert!(stage.effects.is_empty());
+}
+
+/// L13. One client is with the handler, one in the queue, and one holds the processor up.
+#[test]
+fn what_is_for_the_controller_passes_clients_and_a_replicas_fetch_does_not() {
+    let fetch = |name: &str| {
+        let mut topic = fetch_request::FetchTopic::default();
+        (topic.topic, topic.partitions) = (name.into(), vec![Default::default()]);
+        let mut request = FetchRequest::default();
+        (request.replica_id, request.topics) = (2, vec![topic]);
+        request
+    };
+    let is_taken_at_once = |ask: &dyn Fn(&mut Stage) -> Bytes| {
+        let mut topics = TestBroker::new().topics;
+        let config = &mut topics.catalog.config;
+        (config.io_threads, config.network_threads, config.queued_requests_max) = (1, 1, 1);
+        let stages = StageTimes { handle: Span { min: 1_000, max: 1_000 }, ..StageTimes::default() };
+        let mut stage = Stage::of(Broker::new(topics, NetworkLimits::default(), stages));
+        for client in (3..6).map(ConnectionId) {
+            stage.turn(|broker, turn| broker.on_opened(turn, client, (Listener::Client, "10.0.0.9:4000")));
+            stage.ask(client, 0, &ApiVersionsRequest::default());
+        }
+        let before = stage.trace.next();
+        ask(&mut stage);
+        stage.trace.since(before).any(|traced| matches!(traced.event, Event::RequestDequeued { .. }))
+    };
+    assert!(is_taken_at_once(&|stage| stage.ask(PEER, 2, &vote())));
+    assert!(is_taken_at_once(&|stage| stage.ask(PEER, 12, &fetch("__cluster_metadata"))));
+    assert!(!is_taken_at_once(&|stage| stage.ask(PEER, 12, &fetch("orders"))));
+    assert!(!is_taken_at_once(&|stage| stage.ask(CLIENT, 12, &fetch("__cluster_metadata"))));
 }
 
 #[test]
