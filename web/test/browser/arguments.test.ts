@@ -25,7 +25,7 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
 
   test('a name that is not known is not passed over, and a text is no record', async () => {
     const told = await tab.look<string[]>(`${PRELUDE}
-      const kafka = new first.client.Kafka();
+      const kafka = new first.client.Kafka({ brokers: first.bootstrap });
       const calls = [
         () => Cluster.start('mine'),
         () => Cluster.import(new Blob(), { nmae: 'mine', replace: true }),
@@ -37,6 +37,8 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
         () => kafka.producer().send({ topic: 'n', messages: [{ key: 'k', vaule: 'v' }] }),
         () => kafka.consumer({ groupID: 'g' }),
         () => kafka.consumer().run({ eachMessage() {}, autoCommit: false }),
+        () => kafka.consumer().messages({ singal: AbortSignal.abort() }).next(),
+        () => new first.client.Kafka({ clientID: 'mine' }),
       ];
       return Promise.all(calls.map(call => Promise.resolve().then(call).then(() => 'taken', why => why.message)));`);
     const named = [
@@ -50,6 +52,8 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
       'vaule',
       'groupID',
       'autoCommit',
+      'singal',
+      'clientID',
     ];
     expect(told).toEqual(named.map(word => expect.stringMatching(`^INVALID_REQUEST: .*${word}`)));
   });

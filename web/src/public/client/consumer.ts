@@ -159,7 +159,9 @@ export class Consumer implements AsyncDisposable {
    * Messages as they come, until the signal, the consumer or the cluster ends. A message counts as read once the next is asked
    * for: one that a loop breaks off at comes again.
    */
-  async *messages({ signal }: { signal?: AbortSignal } = {}): AsyncGenerator<Received, void, undefined> {
+  async *messages(options: { signal?: AbortSignal } = {}): AsyncGenerator<Received, void, undefined> {
+    checkNames('options', options, { signal: 1 });
+    const { signal } = options;
     const stopping = this.#stopping.signal;
     const either = signal ? AbortSignal.any([signal, stopping]) : stopping;
     try {

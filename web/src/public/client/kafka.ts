@@ -5,7 +5,7 @@
  *     const kafka = new Kafka({ clientId: 'web' });
  *
  * Differs from kafkajs: offsets are bigint, times are Date, keys and values come as Uint8Array; configs have Kafka's names;
- * whatever waits takes an AbortSignal, and all of them can be held by `await using`. A transaction takes no offsets.
+ * whatever waits takes an AbortSignal, and all of them can be held by `await using`.
  */
 
 import type { Clients } from '../../internal/clients.js';
@@ -23,7 +23,9 @@ export class Kafka {
   readonly #clients: Clients;
   readonly #clientId: string;
 
-  constructor(clients: Clients, { clientId = 'ottla' }: KafkaOptions = {}) {
+  constructor(clients: Clients, options: KafkaOptions = {}) {
+    checkNames('a client', options, { clientId: 1 }, ['brokers']);
+    const { clientId = 'ottla' } = options;
     this.#clients = clients;
     this.#clientId = clientId;
   }
