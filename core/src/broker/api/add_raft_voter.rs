@@ -11,7 +11,7 @@
 //! - 1 whether the answer waits for the commit (KIP-1186)
 //!
 //! Differs from Kafka
-//! - The new voter is not asked which versions it speaks: all members are of one build. `timeout_ms` is not heeded.
+//! - The new voter is not asked which versions it speaks: all are taken to speak those of Kafka 4.4. `timeout_ms` is not heeded.
 //! - That it is alive is known by its fetches. More than 16 listeners, or a name or host of more than 255 bytes, is INVALID_REQUEST.
 
 use kafka_wire::{AddRaftVoterRequest, AddRaftVoterResponse};

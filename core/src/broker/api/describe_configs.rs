@@ -12,8 +12,8 @@
 //! - Only configs that Ottla honours are there, and of a topic those that are kept without effect.
 //! - Client metrics and loggers have no configs: INVALID_REQUEST. A group has its session timeout and its heartbeat interval.
 //! - `log.retention.ms`, `log.roll.ms` and `log.roll.jitter.ms` have defaults; Kafka's are null, and those in hours count.
-//! - `min.insync.replicas` is by default what it is by default: Kafka sets it for the cluster when it learns of eligible
-//!   leader replicas (KIP-966).
+//! - A broker on its own has no `min.insync.replicas` set for all brokers. Kafka sets one for the sake of eligible leader replicas
+//!   (KIP-966), as a cluster does here.
 //! - A refusal comes with a reason in words where Kafka's has none.
 //! - Of what a request names again, eight repeats are answered and the others left out; Kafka answers all.
 

@@ -28,8 +28,8 @@
 //! - A client's Fetch with a replica id is refused per partition with TOPIC_AUTHORIZATION_FAILED, as by a Kafka whose client lacks
 //!   ClusterAction.
 //! - A follower ahead of the log's end is told where that is, as if the logs parted there; Kafka's has to ask ListOffsets.
-//! - A follower whose last records are not known to be committed, and end just where the leader's log begins, begins anew there; Kafka's
-//!   keeps what they say of producers and transactions.
+//! - A follower whose last records are known neither to be committed nor to be its leader's, and end just where the leader's log begins,
+//!   begins anew there; Kafka's keeps what they say of producers and transactions.
 //! - A follower that has only records which its leader has deleted is in sync again once it has deleted them too; in Kafka at once.
 //! - Kafka may cut the last batch at the size limit; here batches are whole.
 //! - A damaged batch is not sent: an answer ends before it, and who asks for it is told CORRUPT_MESSAGE. Kafka leaves that to the reader.

@@ -8,7 +8,7 @@
 //! - 0 the only one
 //!
 //! Differs from Kafka
-//! - Nothing a client can see.
+//! - A request of more than 2 MiB ends its connection.
 
 use kafka_wire::{
     ListPartitionReassignmentsRequest, ListPartitionReassignmentsResponse,

@@ -11,7 +11,7 @@
 //! - 3 replica id, which changes nothing · 4 flexible
 //!
 //! Differs from Kafka
-//! - Nothing a client can see.
+//! - A log whose records are all deleted names the epoch of the last of them; Kafka's the one that was asked for, with the same offset.
 
 use kafka_wire::{
     OffsetForLeaderEpochRequest, OffsetForLeaderEpochResponse,

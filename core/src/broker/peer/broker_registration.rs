@@ -13,6 +13,7 @@
 //! Differs from Kafka
 //! - A negative id, or more than 16 KiB of listeners, features, rack and log dirs, is INVALID_REGISTRATION.
 //! - A run that was told to stop makes room for the next at once. Kafka waits until its session is over.
+//! - The page and the native host know that no two runs have one id, so there one that was killed makes room at once, too.
 
 use kafka_wire::{
     BrokerRegistrationRequest as Request, BrokerRegistrationResponse,

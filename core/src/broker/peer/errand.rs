@@ -218,7 +218,7 @@ impl Errand {
     }
 }
 
-/// All members are of one build.
+/// All members are taken to speak the latest.
 fn version(api: Api) -> i16 {
     *api.served().end()
 }

@@ -5,7 +5,7 @@
 //! - Where the logs part the answer says so (KIP-595), and carries no records.
 //!
 //! Versions
-//! - The latest, since all members are of one build.
+//! - The latest, which all members are taken to speak.
 //!
 //! Differs from Kafka
 //! - One that leaves out throttled partitions waits only until they may be asked for again.

@@ -10,7 +10,7 @@
 //! - 0 the only one
 //!
 //! Differs from Kafka
-//! - Nothing a peer can see.
+//! - More than 16 listeners, or a name or host of more than 255 bytes, is INVALID_REQUEST.
 
 use kafka_wire::{
     UpdateRaftVoterRequest, UpdateRaftVoterResponse,

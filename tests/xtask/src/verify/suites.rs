@@ -1,7 +1,7 @@
 //! The suites: what each of them runs, and with what.
 //!
-//! Building the core takes minutes, so suites share their builds (decision 17). Native ones name no package: cargo joins the
-//! features of those that it is asked for, and another choice is another build of all that stands on them.
+//! Building the core takes minutes, so suites share their builds (decision 17). Those that share the native tests' name no package:
+//! cargo joins the features of those that it is asked for, and another choice is another build of all that stands on them.
 
 use std::{ffi::OsStr, fs, path::PathBuf, process::Command};
 
