@@ -3,7 +3,10 @@
 //! snapshots of their metadata all the time (Q06); `replication` has partitions on several of them, which all are led and whole
 //! again once nothing goes wrong any more (R5, R6, R8, R9, L2, L4, L6, L9). In `voter-added-while-down` others vote than at first (O3, Q11).
 
-use ottla_core::world::Phase;
+use ottla_core::{
+    time::Instant,
+    world::{Phase, World},
+};
 use ottla_tests::{
     effort::Effort,
     sim::{Outcome, seeds, stories},
@@ -39,6 +42,19 @@ fn the_canary_fails() {
     let failure = outcome.failure.expect("the canary fails");
     assert_eq!(failure.code, "expect");
     assert!(failure.what.contains("somebody-changed-it") && failure.what.contains("k=v"), "{failure}");
+}
+
+/// No promise, but what decision 28 says goes wrong: whoever mends it has that to rewrite.
+#[test]
+fn a_replica_that_has_missed_a_marker_shows_what_was_aborted() {
+    let mut world = World::new(stories::load("marker-missed").unwrap().scenario);
+    world.run_until(Instant(39_000_000));
+    let has_read = |visitor: usize, value: &str| {
+        let (reader, _) = world.visitors()[visitor - 1].reader().expect("it still reads");
+        reader.read.iter().any(|record| record.value.as_deref() == Some(value))
+    };
+    assert_eq!((has_read(3, "committed"), has_read(3, "aborted")), (true, false), "from the first leader");
+    assert_eq!((has_read(4, "committed"), has_read(4, "aborted")), (true, true), "from the one that was away");
 }
 
 #[test]
