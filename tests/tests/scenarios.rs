@@ -44,7 +44,7 @@ fn the_canary_fails() {
     assert!(failure.what.contains("somebody-changed-it") && failure.what.contains("k=v"), "{failure}");
 }
 
-/// No promise, but what decision 28 says goes wrong: whoever mends it has that to rewrite.
+/// No promise, but what goes wrong in Apache Kafka 4.4 too: whoever mends it has decision 28 to rewrite.
 #[test]
 fn a_replica_that_has_missed_a_marker_shows_what_was_aborted() {
     let mut world = World::new(stories::load("marker-missed").unwrap().scenario);
