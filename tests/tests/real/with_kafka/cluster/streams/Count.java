@@ -19,6 +19,7 @@ import org.apache.kafka.streams.kstream.*;
  */
 public class Count {
     static final int PARTITIONS = 3;
+    /** Without any new count. How long all of them take is the machine's matter. */
     static final Duration PATIENCE = Duration.ofMinutes(3);
     static String bootstrap;
 
@@ -80,16 +81,16 @@ public class Count {
             // What was not kept would not be counted.
             for (var one : sent) one.get();
         }
-        long begun = System.nanoTime();
+        long progressed = System.nanoTime();
         while (!counts.latest.equals(written)) {
-            counts.read();
+            if (counts.read() > 0) progressed = System.nanoTime();
             if (failure.get() != null) throw new IllegalStateException(failure.get());
-            if (System.nanoTime() - begun > PATIENCE.toNanos()) {
+            if (System.nanoTime() - progressed > PATIENCE.toNanos()) {
                 written.forEach((word, count) -> {
                     Long counted = counts.latest.get(word);
                     if (!count.equals(counted)) System.out.println(word + ": " + counted + " of " + count);
                 });
-                throw new IllegalStateException("not all is counted; " + streams.state());
+                throw new IllegalStateException("not all is counted, and no more comes; " + streams.state());
             }
         }
         if (!streams.close(Duration.ofSeconds(60))) throw new IllegalStateException("it does not close");
