@@ -1,7 +1,7 @@
 /**
  * The engine in Chromium, beside plain IndexedDB in the same run: rates, the time to the first record, its size.
  *
- * Ratios are medians of rounds in which the two take turns. Megabytes are 10^6 bytes of batches.
+ * Ratios are medians of rounds in which the two take turns, each in a new browser. Megabytes are 10^6 bytes of batches.
  */
 
 import { readdirSync, readFileSync } from 'node:fs';
@@ -15,7 +15,7 @@ import { serve } from '../browser/drive/server.js';
 import type { Tab } from '../browser/drive/tab.js';
 import { engineRate, firstRecord, manyPartitions, plainRate, produceRate, type Load, type Rate } from './rates.js';
 
-const ROUNDS = Number(process.env['OTTLA_BENCH_ROUNDS'] ?? 5);
+const ROUNDS = Number(process.env['OTTLA_BENCH_ROUNDS'] ?? 9);
 const AIM_RATIO = 0.7;
 const PARTITIONS = 3;
 
@@ -79,22 +79,44 @@ function row(name: string, ...figures: string[]): void {
   console.log(`${`page ${name}`.padEnd(48)}  ${figures.join('  ')}`);
 }
 
-async function compare(tab: Tab, name: string, asked: Load): Promise<void> {
+/**
+ * The page with its own cluster stopped, and `bench` in it.
+ *
+ * A profile that took gigabytes writes at a fraction of its rate, whatever was deleted: there any engine is as fast as plain `put`s.
+ */
+async function inNewBrowser<Result>(work: (tab: Tab) => Promise<Result>): Promise<Result> {
+  const server = await serve(PAGE, { inWorker: TELL_TRANSACTIONS });
+  const browser = await startChromium();
+  try {
+    const tab = await browser.tab();
+    await tab.open(`${server.origin}/`);
+    await tab.has('.cluster-state', 'Cluster running');
+    await tab.look(`
+      const Cluster = (await ottla.ready).constructor;
+      await ottla.cluster.stop();
+      globalThis.bench = { Cluster, engineRate: ${engineRate}, plainRate: ${plainRate}, produceRate: ${produceRate}, firstRecord: ${firstRecord}, manyPartitions: ${manyPartitions} };`);
+    return await work(tab);
+  } finally {
+    await browser.close();
+    await server.close();
+  }
+}
+
+async function compare(name: string, asked: Load): Promise<void> {
   const rounds: { engine: Rate; plain: Rate }[] = [];
-  for (let round = 0; round < ROUNDS; round++)
-    rounds.push(
-      await tab.look(
-        `const { Cluster, plainRate } = bench;
-         await Cluster.delete('rate');
-         const cluster = await Cluster.start({ name: 'rate', brokers: 1 });
+  for (let round = 0; round < ROUNDS; round++) {
+    const engine = await inNewBrowser(tab =>
+      tab.look<Rate>(
+        `const cluster = await bench.Cluster.start({ name: 'rate', brokers: 1 });
          await cluster.createTopic({ name: 't', partitions: ${PARTITIONS} });
-         const engine = await bench.engineRate(cluster, of);
-         await cluster.stop();
-         return { engine, plain: await plainRate(engine) };`,
+         return bench.engineRate(cluster, of);`,
         asked,
       ),
     );
-  const ratio = median(rounds.map(({ engine, plain }) => perSecond(engine) / perSecond(plain)));
+    rounds.push({ engine, plain: await inNewBrowser(tab => tab.look<Rate>('return bench.plainRate(of);', engine)) });
+  }
+  const ratios = rounds.map(({ engine, plain }) => perSecond(engine) / perSecond(plain));
+  const ratio = median(ratios);
   const engine = median(rounds.map(({ engine }) => perSecond(engine)));
   const plain = median(rounds.map(({ plain }) => perSecond(plain)));
   const each = median(rounds.map(({ engine }) => engine.bytes / engine.transactions.length / 1024));
@@ -104,6 +126,7 @@ async function compare(tab: Tab, name: string, asked: Load): Promise<void> {
     `${engine.toFixed(1).padStart(7)} MB/s`,
     `${plain.toFixed(1).padStart(7)} MB/s plain`,
     `ratio ${ratio.toFixed(2)} (aim ≥ ${AIM_RATIO}${verdict})`,
+    `rounds ${Math.min(...ratios).toFixed(2)} to ${Math.max(...ratios).toFixed(2)}`,
     `${each.toFixed(0)} KiB a transaction`,
   );
 }
@@ -112,12 +135,9 @@ async function compare(tab: Tab, name: string, asked: Load): Promise<void> {
 async function calls(tab: Tab, brokers: number): Promise<void> {
   const count = 400;
   const [many, one] = await tab.look<[Rate, Rate]>(
-    `await bench.Cluster.delete('rate');
-     const cluster = await bench.Cluster.start({ name: 'rate', brokers: ${brokers} });
+    `const cluster = await bench.Cluster.start({ name: 'rate', brokers: ${brokers} });
      await cluster.createTopic({ name: 't', partitions: ${PARTITIONS} });
-     const rates = [await bench.produceRate(cluster, 8, of, 60), await bench.produceRate(cluster, 1, of, 1)];
-     await cluster.stop();
-     return rates;`,
+     return [await bench.produceRate(cluster, 8, of, 60), await bench.produceRate(cluster, 1, of, 1)];`,
     count,
   );
   row(
@@ -143,26 +163,14 @@ function size(what: string, file: string): void {
   );
 }
 
-test('the page', async () => {
-  size('engine', moduleFile('wasm'));
-  size('Lab', moduleFile('lab'));
-  const server = await serve(PAGE, { inWorker: TELL_TRANSACTIONS });
-  const browser = await startChromium();
-  const tab = await browser.tab();
-  await tab.open(`${server.origin}/`);
-  await tab.has('.cluster-state', 'Cluster running');
-  await tab.look(`
-    const Cluster = (await ottla.ready).constructor;
-    await ottla.cluster.stop();
-    globalThis.bench = { Cluster, engineRate: ${engineRate}, plainRate: ${plainRate}, produceRate: ${produceRate}, firstRecord: ${firstRecord}, manyPartitions: ${manyPartitions} };`);
-
+async function firstRecords(tab: Tab): Promise<void> {
   for (const [name, source, brokers] of [
     ['compiled before', 'bench.module', 1],
     ['fetched and compiled', 'address', 1],
     ['three brokers', 'address', 3],
   ] as const) {
     const took: { fresh: number; existing: number }[] = [];
-    for (let round = 0; round < 2 * ROUNDS; round++)
+    for (let round = 0; round < ROUNDS; round++)
       took.push(
         await tab.look(
           `const address = new URL('assets/' + of, location);
@@ -174,14 +182,27 @@ test('the page', async () => {
     const millis = (of: 'fresh' | 'existing') => `${median(took.map(each => each[of])).toFixed(0)} ms ${of} cluster`;
     row(`first acknowledged record, ${name}`, millis('fresh'), millis('existing'));
   }
+}
 
-  await compare(tab, '1 MiB batches, 4 connections', load(1024, 4, 96));
-  await compare(tab, '60 KiB batches, 8 connections', load(60, 8, 64));
-  await compare(tab, '16 KiB batches, 8 connections', load(16, 8, 24));
-  await compare(tab, '16 KiB batches, 1 connection', load(16, 1, 8));
-  for (const brokers of [1, 3]) await calls(tab, brokers);
-  const took = await tab.look<Record<string, number>>('return bench.manyPartitions(bench.Cluster, 100);');
+test('sizes', () => {
+  size('engine', moduleFile('wasm'));
+  size('Lab', moduleFile('lab'));
+});
+
+test('the first record', () => inNewBrowser(firstRecords));
+
+test.for([
+  ['1 MiB batches, 4 connections', load(1024, 4, 96)],
+  ['60 KiB batches, 8 connections', load(60, 8, 64)],
+  ['16 KiB batches, 8 connections', load(16, 8, 24)],
+  ['16 KiB batches, 1 connection', load(16, 1, 8)],
+] as const)('%s', ([name, asked]) => compare(name, asked));
+
+test.for([1, 3])('calls to %i brokers', brokers => inNewBrowser(tab => calls(tab, brokers)));
+
+test('many partitions', async () => {
+  const took = await inNewBrowser(tab =>
+    tab.look<Record<string, number>>('return bench.manyPartitions(bench.Cluster, 100);'),
+  );
   row('100 partitions on 3 brokers', ...Object.entries(took).map(([what, ms]) => `${ms.toFixed(0)} ms to ${what}`));
-  await browser.close();
-  await server.close();
 });

@@ -74,7 +74,6 @@ export async function produceRate(cluster: Cluster, calls: number, batches: numb
 
 /** The same `put`s in the same transactions, one after the other, and nothing else. */
 export async function plainRate({ bytes, transactions }: Rate): Promise<Rate> {
-  await new Promise(done => (indexedDB.deleteDatabase('plain').onsuccess = done));
   const opening = indexedDB.open('plain', 1);
   opening.onupgradeneeded = () => opening.result.createObjectStore('chunks');
   await new Promise(done => (opening.onsuccess = done));
