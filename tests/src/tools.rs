@@ -1,6 +1,6 @@
 //! The programs of others that tests and benches ask, and how they are got.
 //!
-//! Errors are words for whoever runs them: what is missing, and which package has it.
+//! Errors are words for whoever runs them: what is missing, and what to install.
 
 use std::{
     fs,
@@ -64,11 +64,7 @@ pub fn run(command: &mut Command, stdin: &[u8]) -> Output {
         });
         child.wait_with_output().expect("the program ends")
     });
-    Output {
-        status: output.status,
-        stdout: output.stdout,
-        stderr: String::from_utf8_lossy(&output.stderr).into_owned(),
-    }
+    Output { status: output.status, stdout: output.stdout, stderr: String::from_utf8_lossy_owned(output.stderr) }
 }
 
 /// # Errors
@@ -99,9 +95,12 @@ pub fn kafkas_tests(own: &Path, options: &[&str], program: &str) -> Result<Comma
 
 fn java(class_path: &[PathBuf], options: &[&str], program: &str) -> Result<Command, String> {
     static JAVA: LazyLock<Result<PathBuf, String>> =
-        LazyLock::new(|| found("java", "OTTLA_JAVA", "-version", "openjdk-17-jdk-headless"));
+        LazyLock::new(|| found("java", "OTTLA_JAVA", "-version", "JDK 25"));
     let mut command = Command::new(JAVA.clone()?);
-    command.args(options).args(["-Dfile.encoding=UTF-8", "-Dorg.slf4j.simpleLogger.defaultLogLevel=error"]);
+    // Codecs and RocksDB are native libraries.
+    command
+        .args(options)
+        .args(["--enable-native-access=ALL-UNNAMED", "-Dorg.slf4j.simpleLogger.defaultLogLevel=error"]);
     command.arg("-cp").arg(std::env::join_paths(class_path).map_err(|why| why.to_string())?).arg(program);
     Ok(command)
 }
@@ -119,9 +118,10 @@ fn jars() -> Result<PathBuf, String> {
 }
 
 fn fetch_jars(dir: &Path, pom: &Path) -> Result<(), String> {
-    let mut mvn = Command::new(found("mvn", "OTTLA_MVN", "-version", "maven")?);
+    let mut mvn = Command::new(found("mvn", "OTTLA_MVN", "-version", "Maven 3.10")?);
     println!("fetching Apache Kafka from Maven Central");
-    mvn.args(["--batch-mode", "--quiet", "dependency:copy-dependencies", "-DincludeScope=runtime", "--file"]).arg(pom);
+    mvn.args(["--batch-mode", "--quiet", "enforcer:enforce", "dependency:copy-dependencies"]);
+    mvn.args(["-DincludeScope=runtime", "--file"]).arg(pom);
     mvn.arg(format!("-DoutputDirectory={}", dir.display()));
     run(&mut mvn, b"").success().map(drop)
 }
@@ -174,10 +174,10 @@ pub fn for_bench(part: &str) {
 ///
 /// # Errors
 /// It is not.
-pub fn found(program: &str, variable: &str, question: &str, package: &str) -> Result<PathBuf, String> {
+pub fn found(program: &str, variable: &str, question: &str, what: &str) -> Result<PathBuf, String> {
     let path = std::env::var_os(variable).map_or_else(|| program.into(), PathBuf::from);
     match Command::new(&path).arg(question).stdin(Stdio::null()).output() {
         Ok(_) => Ok(path),
-        Err(_) => Err(format!("`{program}` is missing: install the package {package}")),
+        Err(_) => Err(format!("`{program}` is missing: install {what}")),
     }
 }

@@ -1,7 +1,7 @@
 //! How long Kafka's own admin client takes to create 1,000 topics of 3 partitions in a cluster of three on files: in one
 //! request, and in one request each.
 //!
-//! `cargo bench -p ottla-tests -- admin`. It needs a JDK (`openjdk-17-jdk-headless`), and `maven` for Apache Kafka's
+//! `cargo bench -p ottla-tests -- admin`. It needs a JDK, and Maven for Apache Kafka's
 //! jars where they are not there yet.
 
 use std::{

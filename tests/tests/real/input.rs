@@ -70,7 +70,7 @@ fn gather_lines(dir: &Path, lines: &mut Vec<u8>) {
             // Some clients read text, and take a carriage return for the end of a line.
             let Ok(text) = fs::read_to_string(&path) else { continue };
             let is_sent = |line: &&str| (1..LINE_BYTES_MAX).contains(&line.len()) && !line.contains('\r');
-            text.split('\n').filter(is_sent).for_each(|line| lines.extend(line.bytes().chain([b'\n'])));
+            text.split('\n').filter(is_sent).for_each(|line| lines.extend(line.bytes().chain(*b"\n")));
         }
     }
 }

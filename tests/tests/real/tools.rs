@@ -17,8 +17,8 @@ fn needed<T>(got: Result<T, String>) -> T {
     got.unwrap_or_else(|why| panic!("{why}, or leave out the tests that ask it"))
 }
 
-fn found(program: &str, variable: &str, question: &str, package: &str) -> PathBuf {
-    needed(tools::found(program, variable, question, package))
+fn found(program: &str, variable: &str, question: &str, what: &str) -> PathBuf {
+    needed(tools::found(program, variable, question, what))
 }
 
 pub fn kcat() -> Command {
@@ -54,7 +54,7 @@ pub fn python(program: &Path) -> Command {
     static PYTHON: LazyLock<PathBuf> = LazyLock::new(|| {
         needed(tools::kept(tools::folder("python"), "python/requirements.txt", |dir, requirements| {
             println!("fetching clients from PyPI");
-            let python = tools::found("python3", "OTTLA_PYTHON", "--version", "python3-venv")?;
+            let python = tools::found("python3", "OTTLA_PYTHON", "--version", "Python 3.15")?;
             run(Command::new(python).args(["-m", "venv"]).arg(dir), b"").success()?;
             let mut pip = Command::new(dir.join("bin/python"));
             pip.args(["-m", "pip", "install", "--quiet", "--only-binary", ":all:", "--requirement"]).arg(requirements);
@@ -70,7 +70,7 @@ pub fn python(program: &Path) -> Command {
 pub fn node(program: &Path) -> Command {
     let packages = Path::new(env!("CARGO_MANIFEST_DIR")).join("../web/node_modules");
     assert!(packages.is_dir(), "{} is missing: run `npm ci` beside it", packages.display());
-    let mut command = Command::new(found("node", "OTTLA_NODE", "--version", "nodejs"));
+    let mut command = Command::new(found("node", "OTTLA_NODE", "--version", "Node 26"));
     command.arg(program).env("NODE_PATH", packages);
     command
 }
@@ -81,7 +81,7 @@ pub fn go(dir: &Path) -> Command {
     // Whoever comes second finds it built.
     let _alone = LOCK.lock().unwrap_or_else(PoisonError::into_inner);
     let program = tools::folder("go").join(dir.file_name().expect("a name"));
-    let mut build = Command::new(found("go", "OTTLA_GO", "version", "golang"));
+    let mut build = Command::new(found("go", "OTTLA_GO", "version", "Go 1.27"));
     run(build.arg("build").arg("-o").arg(&program).current_dir(dir), b"").expect_success();
     Command::new(program)
 }

@@ -1,15 +1,16 @@
-//! What the suites need beyond Rust and Node, and how it is got: Debian's packages where we may install them, programs
-//! of the Rust registry into a folder of our own under the target folder, npm packages.
+//! What the suites need beyond Rust, and how it is got: Debian's packages where we may install them, programs of the Rust
+//! registry into a folder of our own under the target folder, npm packages. Other languages are only looked for.
 //!
 //! All of it is got while the first suites run. A suite waits for its own tools only, and hears why if one is missing.
 
 mod conda;
 pub mod debian;
-mod go;
+mod language;
 pub mod node;
 pub mod path;
 pub mod registry;
 pub mod rust;
+mod version;
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -72,8 +73,8 @@ impl Toolbox {
             let got = [rust::MACOS_TARGET, rust::WINDOWS_TARGET].into_iter().try_for_each(rust::get_target);
             self.settle(Tool::OtherTargets, got.map(|()| PathBuf::new()));
         }
-        if wanted.contains(&Tool::Go) {
-            self.settle(Tool::Go, go::find());
+        for language in language::OF_PEERS.iter().filter(|language| wanted.contains(&language.tool)) {
+            self.settle(language.tool, language.find());
         }
         if wanted.contains(&Tool::NodePackages) {
             self.settle(Tool::NodePackages, node::is_there().and_then(|()| node::packages()).map(|()| PathBuf::new()));
@@ -98,7 +99,7 @@ impl Toolbox {
         }
         let missing: Vec<&str> =
             tools.iter().filter_map(|tool| found[tool].as_ref().err()).map(String::as_str).collect();
-        if missing.is_empty() { Ok(()) } else { Err(missing.join("; ")) }
+        missing.is_empty().ok_or_else(|| missing.join("; "))
     }
 
     /// Where the tools are that were found by now, under the names by which tests look for them.

@@ -37,7 +37,8 @@ const COSTLY = { why: 'expression-costly' };
 
 test('one that is too large is refused, and before its program is made where that takes seconds', async () => {
   const nested = (depth: number) => wholly(`${'('.repeat(depth)}a${')'.repeat(depth)}`);
-  expect((await nested(999)).test('a')).toBe(true);
+  expect((await nested(250)).test('a')).toBe(true);
+  await expect(nested(251)).rejects.toMatchObject(COSTLY);
   await expect(nested(2_000)).rejects.toMatchObject(COSTLY);
   await expect(wholly('(.?){999}'.repeat(5))).rejects.toMatchObject(COSTLY);
   const effort = { millis: 0 };

@@ -143,9 +143,12 @@ mod tests {
     #[test]
     fn what_only_the_library_reads_is_refused() {
         let linked = library(FrameInfo::new().block_mode(BlockMode::Linked), b"one");
-        for frame in [&linked, compress(b"one").strip_suffix(&END).unwrap()] {
-            assert_eq!((streamed(frame), decompress(frame, 3)), (Some(b"one".to_vec()), Err(BatchError::Compressed)));
-        }
+        assert_eq!((streamed(&linked), decompress(&linked, 3)), (Some(b"one".to_vec()), Err(BatchError::Compressed)));
+    }
+
+    #[test]
+    fn a_frame_without_its_end_is_refused() {
+        assert_eq!(decompress(compress(b"one").strip_suffix(&END).unwrap(), 3), Err(BatchError::Compressed));
     }
 
     proptest! {

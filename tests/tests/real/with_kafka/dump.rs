@@ -65,7 +65,7 @@ impl Dump {
     pub fn payloads(&self) -> Vec<u8> {
         let records = self.said.lines().filter(|line| line.starts_with("| "));
         let values = records.filter_map(|line| line.split_once(" payload: ").map(|(_, value)| value));
-        values.flat_map(|value| value.bytes().chain([b'\n'])).collect()
+        values.flat_map(|value| value.bytes().chain(*b"\n")).collect()
     }
 
     /// The codecs that batches are in.

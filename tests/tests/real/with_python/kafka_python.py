@@ -12,7 +12,7 @@ producer = KafkaProducer(bootstrap_servers=brokers)
 read = []
 for value in [b"first", b"second"]:
     producer.send("plain", value).get(PATIENCE)
-    # The first has to ask where the log begins, and says to be replica 0.
+    # The first has to ask where the log begins.
     consumer = KafkaConsumer(
         "plain",
         bootstrap_servers=brokers,

@@ -1,5 +1,5 @@
-//! Browsers, a font, clients, Java and Python: where their variables say, from the PATH, or from Debian's packages where we are
-//! root and apt-get is there.
+//! Browsers, a font and kcat: where their variables say, from the PATH, or from Debian's packages where we are root and apt-get
+//! is there.
 
 use std::{collections::BTreeSet, path::PathBuf, time::Instant};
 
@@ -8,9 +8,6 @@ use crate::{
     run::{self, group},
     verify::log::Log,
 };
-
-/// The oldest Java that runs Apache Kafka.
-const OLDEST_JAVA: u32 = 17;
 
 #[derive(Debug)]
 struct Wanted {
@@ -34,13 +31,7 @@ const ALL: &[Wanted] = &[
     Wanted { tool: Tool::Firefox, programs: &["firefox-esr", "firefox", FIREFOX_APP], package: "firefox-esr" },
     Wanted { tool: Tool::ChineseFont, programs: &[], package: "fonts-wqy-microhei" },
     Wanted { tool: Tool::Kcat, programs: &["kcat", "kafkacat"], package: "kcat" },
-    Wanted { tool: Tool::Java, programs: &["java"], package: "openjdk-17-jdk-headless" },
-    Wanted { tool: Tool::Maven, programs: &["mvn"], package: "maven" },
-    Wanted { tool: Tool::Python, programs: &["python3"], package: "python3-venv" },
 ];
-
-/// For a Debian whose oldest Java is a newer one.
-const ANY_JAVA: &str = "default-jdk-headless";
 
 pub fn get(toolbox: &Toolbox, wanted: &BTreeSet<Tool>) {
     let (there, missing): (Vec<_>, Vec<_>) =
@@ -70,19 +61,7 @@ impl Wanted {
         if self.tool == Tool::ChineseFont {
             return has_chinese_font().then(PathBuf::new);
         }
-        let named = self.tool.variable().and_then(|variable| std::env::var(variable).ok());
-        let found = named.as_deref().iter().chain(self.programs).find_map(|program| path::find(program))?;
-        if self.tool == Tool::Java {
-            let version = run::output(&mut run::command(&found, &["-version"]))?;
-            java_release(&version).filter(|release| *release >= OLDEST_JAVA)?;
-            // Tests run Java's sources too, and a runtime by itself does not.
-            path::find("javac")?;
-        }
-        if self.tool == Tool::Python {
-            // Debian's has no packages of its own without this one.
-            run::output(&mut run::command(&found, &["-c", "import ensurepip, venv"]))?;
-        }
-        Some(found)
+        path::of(self.tool, self.programs)
     }
 }
 
@@ -105,11 +84,7 @@ fn install(missing: &[&Wanted]) -> Result<(), String> {
     let log = Log::create("debian packages")?;
     println!("── getting the list of Debian's packages");
     apt_get(&log, &["update"])?;
-    let knows = |package: &str| run::output(&mut run::command("apt-cache", &["show", package])).is_some();
-    let packages: Vec<&str> = missing
-        .iter()
-        .map(|one| if one.tool == Tool::Java && !knows(one.package) { ANY_JAVA } else { one.package })
-        .collect();
+    let packages: Vec<&str> = missing.iter().map(|one| one.package).collect();
     println!("── getting Debian's packages {}", packages.join(" "));
     apt_get(&log, &[&["install", "--yes", "--no-install-recommends"], packages.as_slice()].concat())?;
     println!("── Debian's packages are there after {:.0} s", start.elapsed().as_secs_f64());
@@ -140,33 +115,19 @@ fn is_root() -> bool {
     false
 }
 
-/// 17 of `openjdk version "17.0.15" 2025-04-15`, and 8 of `java version "1.8.0_202"`.
-fn java_release(said: &str) -> Option<u32> {
-    let version = said.split('"').nth(1)?;
-    let mut numbers = version.split(|c: char| !c.is_ascii_digit()).map(|number| number.parse().ok());
-    match numbers.next()?? {
-        1 => numbers.next()?,
-        release => Some(release),
-    }
-}
-
 #[cfg(test)]
 mod tests {
-    use super::*;
-
-    #[test]
-    fn java_names_its_release_in_two_ways() {
-        assert_eq!(java_release("openjdk version \"17.0.15\" 2025-04-15\nOpenJDK Runtime"), Some(17));
-        assert_eq!(java_release("java version \"1.8.0_202\""), Some(8));
-        assert_eq!(java_release("openjdk version \"25-ea\" 2025-09-16"), Some(25));
-        assert_eq!(java_release("java: command not found"), None);
-    }
+    use super::{
+        super::{language, registry},
+        *,
+    };
 
     #[test]
     fn every_tool_has_one_way_to_be_got() {
         let ours: BTreeSet<Tool> = ALL.iter().map(|one| one.tool).collect();
         assert_eq!(ours.len(), ALL.len());
-        for tool in super::super::registry::tools() {
+        let languages = language::OF_PEERS.iter().map(|language| language.tool);
+        for tool in registry::tools().into_iter().chain(languages) {
             assert!(!ours.contains(&tool), "{tool:?}");
         }
     }

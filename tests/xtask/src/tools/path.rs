@@ -6,6 +6,7 @@ use std::{
     path::{Path, PathBuf},
 };
 
+use super::Tool;
 use crate::run;
 
 /// Where our own tools are: nobody else's folder changes because somebody ran the tests.
@@ -25,6 +26,12 @@ pub fn with_ours() -> OsString {
 pub fn find(name: &str) -> Option<PathBuf> {
     let dirs = env::var_os("PATH")?;
     env::split_paths(&dirs).find_map(|dir| in_folder(&dir, name))
+}
+
+/// The program that the tool's variable names, or else the first of `programs` that is there.
+pub fn of(tool: Tool, programs: &[&str]) -> Option<PathBuf> {
+    let named = tool.variable().and_then(|variable| env::var(variable).ok());
+    named.as_deref().iter().chain(programs).find_map(|program| find(program))
 }
 
 pub fn in_folder(dir: &Path, name: &str) -> Option<PathBuf> {

@@ -9,14 +9,14 @@ use std::{
     time::Instant,
 };
 
-use super::{Tool, Toolbox, conda, path};
+use super::{Tool, Toolbox, conda, path, version::numbers};
 use crate::{
     run::{self, group},
     verify::log::Log,
 };
 
 const BINDGEN: &str = "tests/xtask-bindgen";
-const WASM_PACK: &str = "0.15.1";
+const WASM_PACK: &str = "0.15.2";
 const WASM_PACK_OLDEST: &str = "0.14.0";
 const GECKODRIVER: &str = "0.37.1";
 
@@ -112,10 +112,9 @@ impl Program {
     }
 
     fn is_right(&self, said: &str) -> bool {
-        let Some(found) = version_said(said) else { return false };
         match self.need {
-            Need::Exactly => found == self.version,
-            Need::AtLeast(oldest) => numbers(found) >= numbers(oldest),
+            Need::Exactly => numbers(said) == numbers(&self.version),
+            Need::AtLeast(oldest) => numbers(said) >= numbers(oldest),
         }
     }
 
@@ -176,17 +175,7 @@ impl Program {
 fn locked_version(lock: &str, package: &str) -> Option<String> {
     let name = format!("name = \"{package}\"");
     let mut lines = lock.lines().skip_while(|line| *line != name);
-    let version = lines.nth(1)?.strip_prefix("version = \"")?;
-    version.strip_suffix('"').map(str::to_owned)
-}
-
-/// The first word that begins with a number, of `geckodriver 0.37.1 (…)`.
-fn version_said(said: &str) -> Option<&str> {
-    said.split_whitespace().find(|word| word.starts_with(|c: char| c.is_ascii_digit()))
-}
-
-fn numbers(version: &str) -> Vec<u64> {
-    version.split(['.', '-', '+']).map_while(|part| part.parse().ok()).collect()
+    lines.nth(1)?.strip_circumfix("version = \"", '"').map(str::to_owned)
 }
 
 #[cfg(test)]

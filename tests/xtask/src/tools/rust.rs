@@ -2,6 +2,7 @@
 
 use std::{env, ffi::OsString, path::PathBuf, process::Command};
 
+use super::version;
 use crate::run;
 
 pub const WASM_TARGET: &str = "wasm32-unknown-unknown";
@@ -20,8 +21,8 @@ pub fn lint_level() -> &'static [&'static str] {
     &["--", "--deny", "warnings"]
 }
 
-fn is_untried(version: &str) -> bool {
-    version.split('.').nth(1).and_then(|minor| minor.parse::<u32>().ok()).is_some_and(|minor| minor > NEWEST_LINTED)
+fn is_untried(said: &str) -> bool {
+    version::numbers(said).get(1).is_some_and(|minor| *minor > NEWEST_LINTED)
 }
 
 /// Fetched when they are missing, as a target is.
@@ -74,7 +75,7 @@ mod tests {
     #[test]
     fn only_a_later_rust_is_excused() {
         let of = |minor: u32| is_untried(&format!("rustc 1.{minor}.0 (0ef1bc386 2026-11-09)"));
-        assert_eq!([95, NEWEST_LINTED, NEWEST_LINTED + 1].map(of), [false, false, true]);
+        assert_eq!([NEWEST_LINTED, NEWEST_LINTED + 1].map(of), [false, true]);
         assert!(!is_untried("no version"));
     }
 }

@@ -17,6 +17,8 @@ const SOURCE_LENGTH_MAX = 2_000;
 const WRITTEN_OUT_MAX = 200_000;
 /** RE2's own bound, of counts within each other too. */
 const COUNT_MAX = 1_000;
+/** What it says of more than 250 groups within each other. */
+const TOO_DEEP = 'expression nests too deeply';
 
 export interface Expression {
   test(name: string): boolean;
@@ -77,7 +79,8 @@ function writtenOut(source: string): number {
 function compiled(source: string, re2: typeof RE2JS): RE2JS {
   try {
     return re2.compile(source, re2.LOOKBEHINDS);
-  } catch {
+  } catch (why) {
+    if (String(why).includes(TOO_DEEP)) throw new Unmatchable('expression-costly', source);
     throw isBrowsers(source)
       ? new Unmatchable('expression-unsupported', source)
       : illegalArgument(`${source} is an invalid regex.`);
