@@ -1,6 +1,4 @@
-import java.util.List;
-import java.util.Map;
-import java.util.stream.IntStream;
+import module java.base;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 
@@ -9,7 +7,7 @@ public class CreateTopics {
     private static final int TOPICS = 1_000;
 
     /** Arguments: where a broker is. Says on standard output how many milliseconds each took. */
-    public static void main(String[] arguments) throws Exception {
+    static void main(String[] arguments) throws Exception {
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", arguments[0]))) {
             // Connected, and known to each other.
             admin.createTopics(named("first", 1)).all().get();

@@ -1,10 +1,4 @@
-import java.io.IOException;
-import java.net.ServerSocket;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.*;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ThreadLocalRandom;
+import module java.base;
 import kafka.server.KafkaConfig;
 import org.apache.kafka.common.utils.Utils;
 
@@ -31,7 +25,7 @@ class Node {
         this.config = config;
         this.isController = isController;
         id = isController ? ofController(config.nodeId()) : config.nodeId();
-        dir = Path.of(isController ? config.metadataLogDir() + "-controller" : config.logDirs().get(0));
+        dir = Path.of(isController ? config.metadataLogDir() + "-controller" : config.logDirs().getFirst());
         follower = new Follower(id, dir);
     }
 
@@ -92,7 +86,7 @@ class Node {
         var line = new ArrayList<>(List.of(System.getProperty("host"), "broker", "--cluster-id", cluster, "--id", "" + id));
         line.addAll(List.of("--port", "" + port("clients", id), "--data", dir.toString()));
         var told = config.quorumConfig().voters().stream().map(voter -> ofController(Integer.parseInt(voter.split("@")[0]))).toList();
-        var peers = new TreeSet<>(VOTERS.computeIfAbsent(cluster, unused -> told));
+        var peers = new TreeSet<>(VOTERS.computeIfAbsent(cluster, _ -> told));
         peers.forEach(voter -> line.addAll(List.of("--voter", "" + voter)));
         peers.add(id);
         peers.forEach(peer -> line.addAll(List.of("--peer", peer + "@127.0.0.1:" + port("peers", peer))));
@@ -102,7 +96,7 @@ class Node {
     }
 
     private int port(String listener, int node) {
-        return PORTS.computeIfAbsent(cluster + " " + listener + " " + node, unused -> freePort());
+        return PORTS.computeIfAbsent(cluster + " " + listener + " " + node, _ -> freePort());
     }
 
     /** Below those that the system gives out by itself, since a node that is down must find its own again. */

@@ -1,7 +1,6 @@
 import static java.util.Map.entry;
 
-import java.io.IOException;
-import java.util.*;
+import module java.base;
 import kafka.cluster.Partition;
 import kafka.server.ReplicaManager;
 import org.apache.kafka.common.TopicPartition;
@@ -64,6 +63,6 @@ record Replicas(Node node) {
         var topic = new ListOffsetsRequestData.ListOffsetsTopic().setName(id.topic()).setPartitions(List.of(partition));
         var request = ListOffsetsRequest.Builder.forReplica(ApiKeys.LIST_OFFSETS.latestVersion(), ListOffsetsRequest.DEBUGGING_REPLICA_ID);
         ListOffsetsResponse told = IntegrationTestUtils.connectAndReceive(request.setTargetTimes(List.of(topic)).build(), node.port());
-        return told.topics().get(0).partitions().get(0).offset();
+        return told.topics().getFirst().partitions().getFirst().offset();
     }
 }

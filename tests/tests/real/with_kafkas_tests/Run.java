@@ -1,4 +1,4 @@
-import java.util.*;
+import module java.base;
 import org.junit.jupiter.api.extension.*;
 import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.engine.discovery.DiscoverySelectors;
@@ -22,7 +22,7 @@ public class Run implements ExecutionCondition, TestExecutionListener {
     final Set<String> failed = new TreeSet<>();
     int passed;
 
-    public static void main(String[] arguments) throws Exception {
+    static void main(String[] arguments) throws Exception {
         Servers.replace();
         leftOut = Set.of(Arrays.copyOfRange(arguments, 1, arguments.length));
         var run = new Run();
@@ -44,7 +44,7 @@ public class Run implements ExecutionCondition, TestExecutionListener {
     public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {
         String method = context.getTestMethod().map(found -> found.getName()).orElse(""), name = context.getDisplayName();
         boolean isCombined = name.contains("Type=Raft-Combined");
-        boolean isAgain = name.contains("Type=Raft-") && IS_COMBINED.computeIfAbsent(method, first -> isCombined) != isCombined;
+        boolean isAgain = name.contains("Type=Raft-") && IS_COMBINED.computeIfAbsent(method, _ -> isCombined) != isCombined;
         return isAgain || leftOut.contains(method) ? ConditionEvaluationResult.disabled("") : ConditionEvaluationResult.enabled("");
     }
 

@@ -1,9 +1,7 @@
 import static java.util.Map.entry;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import java.time.Duration;
-import java.util.*;
-import java.util.concurrent.ConcurrentHashMap;
+import module java.base;
 import kafka.coordinator.transaction.TransactionCoordinator;
 import kafka.network.SocketServer;
 import kafka.raft.KafkaRaftManager;
@@ -41,7 +39,7 @@ class Servers {
     }
 
     private static Node node(Object server) {
-        return NODES.computeIfAbsent(server, unused -> server instanceof ControllerServer controller
+        return NODES.computeIfAbsent(server, _ -> server instanceof ControllerServer controller
             ? new Node(controller.clusterId(), controller.config(), true)
             : new Node(((KafkaBroker) server).clusterId(), ((KafkaBroker) server).config(), false));
     }
@@ -102,7 +100,7 @@ class Servers {
     private static Void startBroker(Object self) throws Exception {
         var node = node(self);
         node.start();
-        var loader = Fake.of(MetadataLoader.class, Map.of("lastAppliedOffset", (unused, none) -> node.follower.lastOffset()));
+        var loader = Fake.of(MetadataLoader.class, Map.of("lastAppliedOffset", (_, _) -> node.follower.lastOffset()));
         ((BrokerServer) self).sharedServer().loader_$eq(loader);
         var founded = FOUNDED.remove(node.cluster);
         if (founded != null) lowerFeatures(node, founded);

@@ -1,6 +1,4 @@
-import java.io.BufferedReader;
-import java.io.InputStreamReader;
-import java.util.*;
+import module java.base;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.coordinator.group.api.assignor.*;
 import org.apache.kafka.coordinator.group.assignor.UniformAssignor;
@@ -15,7 +13,7 @@ import org.apache.kafka.coordinator.group.modern.*;
 public record Spread(String[] partitions) implements SubscribedTopicDescriber {
     static { System.setProperty("org.slf4j.simpleLogger.defaultLogLevel", "off"); }
 
-    public static void main(String[] arguments) {
+    static void main() {
         new BufferedReader(new InputStreamReader(System.in)).lines().map(line -> assign(line.split(";"))).forEach(System.out::println);
     }
 
@@ -24,7 +22,7 @@ public record Spread(String[] partitions) implements SubscribedTopicDescriber {
         for (int at = 1; at < parts.length; at++) members.put("member-" + at, member(parts[at].split(" ")));
         var owners = new HashMap<Uuid, Map<Integer, String>>();
         members.forEach((id, member) -> member.partitions().forEach((topic, had) ->
-            had.forEach(partition -> owners.computeIfAbsent(topic, any -> new HashMap<>()).put(partition, id))));
+            had.forEach(partition -> owners.computeIfAbsent(topic, _ -> new HashMap<>()).put(partition, id))));
         var isAlike = members.values().stream().map(MemberSubscription::subscribedTopicIds).distinct().count() == 1;
         var group = new GroupSpecImpl(members, isAlike ? SubscriptionType.HOMOGENEOUS : SubscriptionType.HETEROGENEOUS, owners);
         var assigned = new UniformAssignor().assign(group, new Spread(parts[0].split(" "))).members();
@@ -47,7 +45,7 @@ public record Spread(String[] partitions) implements SubscribedTopicDescriber {
             var numbers = word.split("-");
             var topic = new Uuid(1, Long.parseLong(numbers[0]));
             if (numbers.length == 1) topics.add(topic);
-            else had.computeIfAbsent(topic, any -> new HashSet<>()).add(Integer.valueOf(numbers[1]));
+            else had.computeIfAbsent(topic, _ -> new HashSet<>()).add(Integer.valueOf(numbers[1]));
         }
         return new MemberSubscriptionAndAssignmentImpl(Optional.empty(), Optional.empty(), topics, new Assignment(had));
     }

@@ -1,8 +1,4 @@
-import java.io.BufferedReader;
-import java.io.InputStreamReader;
-import java.time.Duration;
-import java.util.HashMap;
-import java.util.Map;
+import module java.base;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -14,7 +10,7 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /** Makes a client of each line, as "producer|acks=1|retries=0", and says what it has decided by itself, or "refused". */
 public class Configure {
-    public static void main(String[] arguments) {
+    static void main() {
         new BufferedReader(new InputStreamReader(System.in)).lines().forEach(line -> {
             var configs = new HashMap<String, Object>(Map.of("bootstrap.servers", "127.0.0.1:1", "metric.reporters", ""));
             for (var part : line.split("\\|")) {
@@ -23,7 +19,7 @@ public class Configure {
             }
             try {
                 System.out.println(line.startsWith("producer") ? isIdempotent(configs) : isAutoCommit(configs));
-            } catch (KafkaException refusal) {
+            } catch (KafkaException _) {
                 System.out.println("refused");
             }
         });

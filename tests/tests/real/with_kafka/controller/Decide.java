@@ -1,10 +1,5 @@
-import java.io.BufferedReader;
-import java.io.InputStreamReader;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.InvocationTargetException;
+import module java.base;
 import java.lang.reflect.Proxy;
-import java.nio.ByteBuffer;
-import java.util.*;
 import kafka.server.KafkaRaftServer;
 import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
 import org.apache.kafka.clients.admin.FeatureUpdate.UpgradeType;
@@ -45,7 +40,7 @@ public class Decide {
     private Iterator<String> words;
     private List<ApiMessageAndVersion> records;
 
-    public static void main(String[] arguments) throws Throwable {
+    static void main() throws Throwable {
         var controller = new Decide();
         var lines = new BufferedReader(new InputStreamReader(System.in));
         for (String line; (line = lines.readLine()) != null; ) controller.hear(line);
@@ -199,7 +194,7 @@ public class Decide {
         var topic = new CreatePartitionsRequestData.CreatePartitionsTopic().setName(words.next()).setCount(number())
             .setAssignments(List.of(new CreatePartitionsRequestData.CreatePartitionsAssignment().setBrokerIds(numbers())));
         List<CreatePartitionsResponseData.CreatePartitionsTopicResult> reply = ask(replication, "createPartitions", CONTEXT, List.of(topic));
-        return reply.get(0).errorCode();
+        return reply.getFirst().errorCode();
     }
 
     private Object alter() throws Throwable {
@@ -212,14 +207,14 @@ public class Decide {
         }
         request.topics().add(topic.setPartitions(List.of(partition)));
         AlterPartitionResponseData reply = ask(replication, "alterPartition", CONTEXT, request);
-        return reply.topics().get(0).partitions().get(0).errorCode();
+        return reply.topics().getFirst().partitions().getFirst().errorCode();
     }
 
     private Object elect() throws Throwable {
         var request = new ElectLeadersRequestData();
         request.topicPartitions().add(new ElectLeadersRequestData.TopicPartitions().setTopic(words.next()).setPartitions(List.of(number())));
         ElectLeadersResponseData reply = ask(replication, "electLeaders", request.setElectionType((byte) number()));
-        return reply.replicaElectionResults().get(0).partitionResult().get(0).errorCode();
+        return reply.replicaElectionResults().getFirst().partitionResult().getFirst().errorCode();
     }
 
     private Object reassign() throws Throwable {
@@ -228,7 +223,7 @@ public class Decide {
         var request = new AlterPartitionReassignmentsRequestData().setAllowReplicationFactorChange(flag()).setTopics(List.of(topic));
         topic.partitions().add(partition.setReplicas(words.hasNext() ? numbers() : null));
         AlterPartitionReassignmentsResponseData reply = ask(replication, "alterPartitionReassignments", request);
-        return reply.responses().get(0).partitions().get(0).errorCode();
+        return reply.responses().getFirst().partitions().getFirst().errorCode();
     }
 
     /** No topic: all brokers. No value: it is deleted. */

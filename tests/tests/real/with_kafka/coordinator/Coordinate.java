@@ -1,11 +1,4 @@
-import java.io.BufferedOutputStream;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
-import java.lang.reflect.Field;
-import java.net.InetAddress;
-import java.nio.ByteBuffer;
-import java.util.*;
-import java.util.concurrent.CompletableFuture;
+import module java.base;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.*;
@@ -62,7 +55,7 @@ public class Coordinate implements Time, Timer {
         load();
     }
 
-    public static void main(String[] arguments) throws Exception {
+    static void main() throws Exception {
         for (Coordinate coordinator = null; ; OUT.writeInt(0), OUT.flush()) {
             var words = IN.readUTF().split(" ");
             if (words[0].equals("begin")) coordinator = new Coordinate(words);
@@ -120,9 +113,11 @@ public class Coordinate implements Time, Timer {
         var request = context.parseRequest(frame).request;
         CompletableFuture<? extends ApiMessage> answer;
         try {
-            if (request instanceof JoinGroupRequest join) answer = join(context, join.data());
-            else if (request instanceof SyncGroupRequest sync) answer = sync(context, sync.data());
-            else answer = CompletableFuture.completedFuture(answerAtOnce(context, request.data()));
+            answer = switch (request) {
+                case JoinGroupRequest join -> join(context, join.data());
+                case SyncGroupRequest sync -> sync(context, sync.data());
+                default -> CompletableFuture.completedFuture(answerAtOnce(context, request.data()));
+            };
         } catch (RuntimeException refusal) {
             answer = CompletableFuture.completedFuture(request.getErrorResponse(refusal).data());
         }
@@ -150,21 +145,22 @@ public class Coordinate implements Time, Timer {
     }
 
     private ApiMessage answerAtOnce(RequestContext context, ApiMessage request) {
-        if (request instanceof HeartbeatRequestData it) return write(shard.classicGroupHeartbeat(context, it));
-        if (request instanceof LeaveGroupRequestData it) return write(shard.classicGroupLeave(context, it));
-        if (request instanceof ConsumerGroupHeartbeatRequestData it) return write(shard.consumerGroupHeartbeat(context, it));
-        if (request instanceof OffsetCommitRequestData it) {
-            it.topics().forEach(topic -> topic.setTopicId(image.topics().getTopic(topic.name()).id()));
-            return write(shard.commitOffset(context, it));
-        }
-        if (request instanceof OffsetFetchRequestData it) {
-            return new OffsetFetchResponseData().setGroups(List.of(shard.fetchOffsets(it.groups().get(0), LATEST)));
-        }
-        if (request instanceof DescribeGroupsRequestData it) {
-            return new DescribeGroupsResponseData().setGroups(shard.describeGroups(context, it.groups(), LATEST));
-        }
-        var groups = ((ConsumerGroupDescribeRequestData) request).groupIds();
-        return new ConsumerGroupDescribeResponseData().setGroups(shard.consumerGroupDescribe(groups, LATEST));
+        return switch (request) {
+            case HeartbeatRequestData it -> write(shard.classicGroupHeartbeat(context, it));
+            case LeaveGroupRequestData it -> write(shard.classicGroupLeave(context, it));
+            case ConsumerGroupHeartbeatRequestData it -> write(shard.consumerGroupHeartbeat(context, it));
+            case OffsetCommitRequestData it -> {
+                it.topics().forEach(topic -> topic.setTopicId(image.topics().getTopic(topic.name()).id()));
+                yield write(shard.commitOffset(context, it));
+            }
+            case OffsetFetchRequestData it ->
+                new OffsetFetchResponseData().setGroups(List.of(shard.fetchOffsets(it.groups().getFirst(), LATEST)));
+            case DescribeGroupsRequestData it ->
+                new DescribeGroupsResponseData().setGroups(shard.describeGroups(context, it.groups(), LATEST));
+            case ConsumerGroupDescribeRequestData it ->
+                new ConsumerGroupDescribeResponseData().setGroups(shard.consumerGroupDescribe(it.groupIds(), LATEST));
+            default -> throw new AssertionError("not of a group: " + request);
+        };
     }
 
     private <T> T write(CoordinatorResult<T, CoordinatorRecord> result) {

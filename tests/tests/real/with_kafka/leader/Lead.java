@@ -1,7 +1,5 @@
-import java.io.*;
+import module java.base;
 import java.lang.reflect.Proxy;
-import java.util.*;
-import java.util.concurrent.CompletableFuture;
 import kafka.cluster.DelayedOperations;
 import kafka.cluster.Partition;
 import org.apache.kafka.common.*;
@@ -60,7 +58,7 @@ public class Lead implements Time, AlterPartitionManager, AlterPartitionListener
         partition.setLog(log, false);
     }
 
-    public static void main(String[] arguments) throws Exception {
+    static void main(String[] arguments) throws Exception {
         var lines = new BufferedReader(new InputStreamReader(System.in));
         Lead leader = null;
         for (String line; (line = lines.readLine()) != null; ) {

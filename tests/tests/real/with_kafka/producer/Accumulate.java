@@ -1,13 +1,4 @@
-import java.io.BufferedReader;
-import java.io.InputStreamReader;
-import java.lang.reflect.Field;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.HexFormat;
-import java.util.List;
-import java.util.Set;
-import java.util.concurrent.atomic.AtomicReference;
+import module java.base;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.RecordMetadata;
@@ -61,7 +52,7 @@ public class Accumulate {
             120000, metrics, "accumulator", Time.SYSTEM, null, pool);
     }
 
-    public static void main(String[] arguments) throws Exception {
+    static void main() throws Exception {
         ProducerConfig.configDef().defaultValues().forEach((name, value) -> System.out.println("default " + name + "=" + value));
         ConsumerConfig.configDef().defaultValues().forEach((name, value) -> System.out.println("default consumer:" + name + "=" + value));
         for (Errors error : Errors.values()) {

@@ -1,11 +1,4 @@
-import java.io.*;
-import java.lang.reflect.Field;
-import java.net.InetSocketAddress;
-import java.nio.ByteBuffer;
-import java.nio.file.Path;
-import java.util.*;
-import java.util.concurrent.*;
-import java.util.stream.*;
+import module java.base;
 import org.apache.kafka.common.*;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.config.AbstractConfig;
@@ -70,7 +63,7 @@ public class Elect implements Time, NetworkChannel, QuorumStateStore, Expiration
         log = KafkaRaftLog.createLog(LOG, Uuid.METADATA_TOPIC_ID, dir, this, new KafkaScheduler(1), logConfig, id);
     }
 
-    public static void main(String[] arguments) throws Exception {
+    static void main(String[] arguments) throws Exception {
         var lines = new BufferedReader(new InputStreamReader(System.in));
         Elect member = null;
         for (String line; (line = lines.readLine()) != null; ) {
@@ -120,7 +113,7 @@ public class Elect implements Time, NetworkChannel, QuorumStateStore, Expiration
         field(client, "messageQueue").set(client, queue);
         field(client, "memoryPool").set(client, this);
         field(client, "random").set(client, new Random() { public int nextInt(int bound) { return drawn % bound; } });
-        client.initialize(voters, this, new Metrics(), ignored -> {});
+        client.initialize(voters, this, new Metrics(), _ -> {});
         quorum = (QuorumState) field(client, "quorum").get(client);
         requests = (RequestManager) field(client, "requestManager").get(client);
         committed = 0;
@@ -130,7 +123,7 @@ public class Elect implements Time, NetworkChannel, QuorumStateStore, Expiration
         var answer = client.handle(new RaftRequest.Inbound(LISTENER, 0, question.highestSupportedVersion(), question, now));
         client.poll();
         // Differs (`end_quorum_epoch.rs`).
-        if (question instanceof EndQuorumEpochRequestData end && quorum.isFollower() && end.topics().get(0).partitions().get(0).leaderEpoch() == quorum.epoch()) {
+        if (question instanceof EndQuorumEpochRequestData end && quorum.isFollower() && end.topics().getFirst().partitions().getFirst().leaderEpoch() == quorum.epoch()) {
             field(quorum.followerStateOrThrow(), "hasFetchedFromLeader").set(quorum.followerStateOrThrow(), false);
         }
         return answer.toCompletableFuture().getNow(null).data();
@@ -147,7 +140,7 @@ public class Elect implements Time, NetworkChannel, QuorumStateStore, Expiration
     }
 
     private String described() throws Exception {
-        var told = ((DescribeQuorumResponseData) ask(RaftUtil.singletonDescribeQuorumRequest(LOG))).topics().get(0).partitions().get(0);
+        var told = ((DescribeQuorumResponseData) ask(RaftUtil.singletonDescribeQuorumRequest(LOG))).topics().getFirst().partitions().getFirst();
         return told.highWatermark() + told.currentVoters().stream().filter(it -> it.replicaId() != id)
             .map(it -> line("", it.replicaId() + ":", it.logEndOffset(), Math.max(-1, it.lastFetchTimestamp() - BEGUN), Math.max(-1, it.lastCaughtUpTimestamp() - BEGUN)))
             .sorted().collect(Collectors.joining());
@@ -186,29 +179,29 @@ public class Elect implements Time, NetworkChannel, QuorumStateStore, Expiration
 
     private String say(ApiMessage message) {
         if (message instanceof VoteRequestData vote) {
-            var it = vote.topics().get(0).partitions().get(0);
+            var it = vote.topics().getFirst().partitions().getFirst();
             return line("vote", it.replicaEpoch(), it.replicaId(), it.lastOffsetEpoch(), it.lastOffset(), it.preVote());
         } else if (message instanceof BeginQuorumEpochRequestData begin) {
-            return line("lead", begin.topics().get(0).partitions().get(0).leaderEpoch(), id);
+            return line("lead", begin.topics().getFirst().partitions().getFirst().leaderEpoch(), id);
         } else if (message instanceof EndQuorumEpochRequestData end) {
-            var it = end.topics().get(0).partitions().get(0);
+            var it = end.topics().getFirst().partitions().getFirst();
             // Differs (`end_quorum_epoch.rs`).
             var named = it.preferredSuccessors().isEmpty() ? voters.keySet().stream().filter(voter -> voter != id) : it.preferredSuccessors().stream();
             return line("end", it.leaderEpoch(), id, named.map(String::valueOf).collect(Collectors.joining()));
         } else if (message instanceof FetchRequestData fetch) {
-            var it = fetch.topics().get(0).partitions().get(0);
+            var it = fetch.topics().getFirst().partitions().getFirst();
             return line("fetch", it.currentLeaderEpoch(), id, it.lastFetchedEpoch(), it.fetchOffset());
         } else if (message instanceof VoteResponseData vote) {
-            var it = vote.topics().get(0).partitions().get(0);
+            var it = vote.topics().getFirst().partitions().getFirst();
             return line(it.leaderEpoch(), it.leaderId(), unless(it.errorCode(), it.voteGranted() ? "granted" : "refused"));
         } else if (message instanceof BeginQuorumEpochResponseData begin) {
-            var it = begin.topics().get(0).partitions().get(0);
+            var it = begin.topics().getFirst().partitions().getFirst();
             return line(it.leaderEpoch(), it.leaderId(), unless(it.errorCode(), "heard"));
         } else if (message instanceof EndQuorumEpochResponseData end) {
-            var it = end.topics().get(0).partitions().get(0);
+            var it = end.topics().getFirst().partitions().getFirst();
             return line(it.leaderEpoch(), it.leaderId(), unless(it.errorCode(), "heard"));
         }
-        var it = ((FetchResponseData) message).responses().get(0).partitions().get(0);
+        var it = ((FetchResponseData) message).responses().getFirst().partitions().getFirst();
         var parts = it.divergingEpoch();
         var said = parts.epoch() >= 0 ? line("diverging", parts.epoch(), parts.endOffset()) : line("fetched", Math.max(0, it.highWatermark()));
         for (var batch : ((Records) it.records()).batches()) said = line(said, batch.baseOffset(), batch.partitionLeaderEpoch());

@@ -1,10 +1,9 @@
-import java.io.File;
-import java.nio.file.Files;
+import module java.base;
 import org.apache.kafka.raft.FileQuorumStateStore;
 
 /** Reads a quorum-state document from standard input as a starting Kafka does, and says what it knows then. */
 public class Read {
-    public static void main(String[] arguments) throws Exception {
+    static void main() throws Exception {
         File file = File.createTempFile("quorum", "state");
         Files.write(file.toPath(), System.in.readAllBytes());
         var state = new FileQuorumStateStore(file).readElectionState().orElseThrow();

@@ -1,12 +1,4 @@
-import java.io.ByteArrayOutputStream;
-import java.io.DataOutputStream;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.io.PrintStream;
-import java.lang.reflect.InvocationTargetException;
-import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
-import java.util.Scanner;
+import module java.base;
 import org.apache.kafka.common.utils.internals.Exit;
 
 /**
@@ -31,7 +23,7 @@ public class Resident {
         throw new Exited();
     }
 
-    public static void main(String[] arguments) throws Exception {
+    static void main(String[] arguments) throws Exception {
         var asked = new Scanner(System.in, StandardCharsets.UTF_8);
         var answers = new DataOutputStream(System.out);
         System.setIn(InputStream.nullInputStream());

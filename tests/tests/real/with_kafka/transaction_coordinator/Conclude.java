@@ -1,6 +1,4 @@
-import java.io.*;
-import java.util.*;
-import java.util.concurrent.ScheduledFuture;
+import module java.base;
 import kafka.coordinator.transaction.*;
 import kafka.server.ReplicaManager;
 import org.apache.kafka.common.*;
@@ -59,7 +57,7 @@ public class Conclude implements Time {
             this, 1, new ProducerStateManagerConfig(1, false), 1, new LogDirFailureChannel(1), true, Optional.empty());
     }
 
-    public static void main(String[] arguments) throws Exception {
+    static void main(String[] arguments) throws Exception {
         var lines = new BufferedReader(new InputStreamReader(System.in));
         Conclude one = null;
         for (String line; (line = lines.readLine()) != null; ) {

@@ -1,6 +1,4 @@
-import java.time.Duration;
-import java.util.*;
-import java.util.concurrent.ExecutionException;
+import module java.base;
 import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.clients.consumer.*;
 import org.apache.kafka.clients.producer.*;
@@ -14,7 +12,7 @@ import org.apache.kafka.common.serialization.*;
 public class Transact {
     static String bootstrap;
 
-    public static void main(String[] arguments) throws Exception {
+    static void main(String[] arguments) throws Exception {
         bootstrap = arguments[0];
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", bootstrap))) {
             short replicas = Short.parseShort(arguments[1]);

@@ -1,6 +1,4 @@
-import java.time.Duration;
-import java.util.*;
-import java.util.concurrent.atomic.*;
+import module java.base;
 import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.clients.consumer.*;
 import org.apache.kafka.clients.producer.*;
@@ -23,10 +21,10 @@ public class Count {
     static final Duration PATIENCE = Duration.ofMinutes(3);
     static String bootstrap;
 
-    public static void main(String[] arguments) throws Exception {
+    static void main(String[] arguments) throws Exception {
         bootstrap = arguments[0];
         // The threads of Streams would outlive a failure, and the test would wait for ever.
-        Thread.currentThread().setUncaughtExceptionHandler((thread, why) -> {
+        Thread.currentThread().setUncaughtExceptionHandler((_, why) -> {
             why.printStackTrace();
             Runtime.getRuntime().halt(1);
         });
