@@ -82,7 +82,7 @@ function row(name: string, ...figures: string[]): void {
 /**
  * The page with its own cluster stopped, and `bench` in it.
  *
- * A profile that took gigabytes writes at a fraction of its rate, whatever was deleted: there any engine is as fast as plain `put`s.
+ * In one browser for all rounds, plain `put`s fell from 50 MB/s to 14 after some gigabytes, and every ratio rose (decision 32).
  */
 async function inNewBrowser<Result>(work: (tab: Tab) => Promise<Result>): Promise<Result> {
   const server = await serve(PAGE, { inWorker: TELL_TRANSACTIONS });
