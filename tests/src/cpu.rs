@@ -60,6 +60,6 @@ pub fn of_child(child: &Child) -> Duration {
 /// Bytes of memory that another process has. `None`: as above.
 pub fn memory_of_process(id: u32) -> Option<u64> {
     let status = std::fs::read_to_string(format!("/proc/{id}/status")).ok()?;
-    let kibibytes = status.lines().find_map(|line| line.strip_prefix("VmRSS:")?.strip_suffix("kB"))?;
+    let kibibytes = status.lines().find_map(|line| line.strip_circumfix("VmRSS:", "kB"))?;
     Some(kibibytes.trim().parse::<u64>().ok()? * 1024)
 }

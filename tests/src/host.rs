@@ -266,7 +266,7 @@ impl Host {
     /// `stop`, of one of a cluster.
     pub fn stop_for(self, what: Stop) -> Result<(), Panicked> {
         self.begin_to_stop(what);
-        if self.served.join() { Ok(()) } else { Err(Panicked) }
+        self.served.join().ok_or(Panicked)
     }
 
     /// `OfAll` also ends the wait of an earlier `OfOne` for others to take over.

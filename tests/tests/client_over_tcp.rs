@@ -1,7 +1,7 @@
 //! The client of `core` against the broker of `core`, over TCP: what it asks is answered, and stops, kills and new starts
 //! of the broker in between neither lose nor double a record.
 
-use std::time::Duration;
+use std::{assert_matches, time::Duration};
 
 use ottla_core::{
     client::{
@@ -109,7 +109,7 @@ fn what_an_administrator_asks() {
     };
     assert_eq!((entries[0].value.as_deref(), entries[0].source), (Some("1234567"), ConfigSource::DynamicTopic));
     let broker = Question::DescribeConfigs { resource: ConfigResource::Broker(BrokerId(1)), names: None };
-    assert!(matches!(asker.ask(broker), Ok(Reply::DescribeConfigs(entries)) if entries.len() > 3));
+    assert_matches!(asker.ask(broker), Ok(Reply::DescribeConfigs(entries)) if entries.len() > 3);
 
     let delete = || Question::DeleteTopics { topics: vec!["t".to_owned()] };
     assert_eq!(asker.ask(delete()), Ok(Reply::DeleteTopics(vec![Ok(())])));
@@ -166,7 +166,7 @@ fn a_long_poll_waits_for_records_and_holds_nobody_up() {
     assert!(asker.ask(Question::DescribeCluster).is_ok());
     assert_eq!(asker.produce("one"), Ok(Some(0)));
     for poll in polls {
-        assert!(matches!(asker.wait(poll), Ok(Reply::Fetch(fetched)) if fetched.batches.len() == 1));
+        assert_matches!(asker.wait(poll), Ok(Reply::Fetch(fetched)) if fetched.batches.len() == 1);
     }
     let poll = asker.start(Question::Fetch(wait(1)));
     asker.served.call(ClientCall::Cancel { call: poll });

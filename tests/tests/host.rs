@@ -3,6 +3,7 @@
 //! Every story is told of the real broker and of the plain one, so that what fails for both is the host's.
 
 use std::{
+    assert_matches,
     thread::sleep,
     time::{Duration, Instant},
 };
@@ -224,7 +225,7 @@ fn what_cannot_be_had_is_said_and_nothing_stays_behind() {
     let locked = plain(options.clone()).err().unwrap().to_string();
     assert!(locked.ends_with("another host has it open"), "{locked}");
     let unknown = plain(Options { configs: vec![("no.such".into(), "1".into())], ..Options::default() }).err().unwrap();
-    assert!(matches!(unknown, CannotStart::Config(_)), "{unknown}");
+    assert_matches!(unknown, CannotStart::Config(_));
     host.kill();
     plain(Options { port, ..options }).unwrap().stop().unwrap();
 }

@@ -3,13 +3,11 @@
 //! `futures::future::try_join_all` is made anew for each kind of future, with all that it needs for thousands of them. Here it
 //! gets one kind.
 
-use std::convert::Infallible;
-
 use futures::future::{LocalBoxFuture, try_join_all};
 
 /// What each came to, in their order.
 pub async fn all<T>(work: impl IntoIterator<Item = impl Future<Output = T>>) -> Vec<T> {
-    let Ok(done) = try_all(work.into_iter().map(|one| async { Ok::<T, Infallible>(one.await) })).await;
+    let Ok(done) = try_all(work.into_iter().map(|one| async { Ok::<T, !>(one.await) })).await;
     done
 }
 

@@ -86,7 +86,7 @@ impl State {
         answer: &Answer,
     ) -> Result<(), ClientError> {
         let Some(call) = self.calls.get_mut(id) else { return Ok(()) };
-        let place = call.sent.take().map(|(_, place)| place).unwrap_or_default();
+        let place = call.sent.take().map_or_default(|(_, place)| place);
         match unless_bad(call.question.read(answer, &place))? {
             Ok(reply) => {
                 if let Reply::Metadata(told) = &reply {

@@ -308,7 +308,7 @@ pub(super) fn read(answer: &Answer) -> Result<ClusterMetadata, ClientError> {
 
 fn topic(told: metadata_response::MetadataResponseTopic) -> TopicMetadata {
     TopicMetadata {
-        name: told.name.map(StrBytes::into_string).unwrap_or_default(),
+        name: told.name.map_or_default(StrBytes::into_string),
         id: TopicId(told.topic_id.to_bytes()),
         error: code(told.error_code),
         is_internal: told.is_internal,

@@ -40,7 +40,7 @@ pub fn items(text: &str) -> impl Iterator<Item = &str> {
 
 /// The check of a count, or of a time in milliseconds, that cannot be nothing.
 pub fn positive<N: Default + PartialOrd>(number: &N) -> Result<(), String> {
-    if *number > N::default() { Ok(()) } else { Err("Value must be at least 1".to_owned()) }
+    (*number > N::default()).ok_or_else(|| "Value must be at least 1".to_owned())
 }
 
 /// The check of a number that has a range (`ConfigDef.Range`).

@@ -202,7 +202,7 @@ fn registration(request: &BrokerRegistrationRequest, broker_epoch: BrokerEpoch) 
 
 fn check_room(nodes: usize) -> Result<(), Refused> {
     let why = || format!("This cluster holds at most {NODES_MAX} brokers.");
-    if nodes <= NODES_MAX { Ok(()) } else { Err(Refused::new(ErrorCode::PolicyViolation, why())) }
+    (nodes <= NODES_MAX).ok_or_else(|| Refused::new(ErrorCode::PolicyViolation, why()))
 }
 
 fn check_shape(request: &BrokerRegistrationRequest) -> Result<(), Refused> {

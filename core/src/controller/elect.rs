@@ -152,7 +152,7 @@ impl Draft<'_> {
                 self.carry_out(edit)
             }
         };
-        if is_elected { Ok(()) } else { Err(none) }
+        is_elected.ok_or(none)
     }
 
     /// An unclean election that gives up waiting for the disks that have records, if none of them is there. False: nobody is.

@@ -77,7 +77,7 @@ fn check(image: &Image, broker: BrokerId, proposal: &IsrProposal) -> Result<(), 
         return Err(ErrorCode::InvalidRequest);
     }
     let is_eligible = proposal.in_sync.iter().all(|replica| is_eligible(image, *replica));
-    if is_eligible { Ok(()) } else { Err(ErrorCode::IneligibleReplica) }
+    is_eligible.ok_or(ErrorCode::IneligibleReplica)
 }
 
 /// B08: a replica whose broker is fenced, leaves, or is another run than the one that was seen is not in sync.

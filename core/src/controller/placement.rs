@@ -17,7 +17,7 @@ const REPLICAS_MAX: usize = 30;
 /// `PolicyViolation`.
 pub(super) fn check_replica_count(replicas: usize) -> Result<(), Refused> {
     let why = || format!("A partition has at most {REPLICAS_MAX} replicas.");
-    if replicas <= REPLICAS_MAX { Ok(()) } else { Err(Refused::new(ErrorCode::PolicyViolation, why())) }
+    (replicas <= REPLICAS_MAX).ok_or_else(|| Refused::new(ErrorCode::PolicyViolation, why()))
 }
 
 /// Gives `partitions` lists of `factor` brokers, the leader first.

@@ -110,7 +110,7 @@ impl Coordinator {
     ) -> Vec<OffsetsRecord> {
         self.downgrade(now, topics, id, gone).unwrap_or_else(|| {
             self.with_sessions(id, |sessions| gone.iter().for_each(|member| sessions.forget(member)));
-            self.recorded().consumers().get(id).map(|group| remove((id, group), gone, topics)).unwrap_or_default()
+            self.recorded().consumers().get(id).map_or_default(|group| remove((id, group), gone, topics))
         })
     }
 

@@ -1,4 +1,5 @@
 use std::{
+    assert_matches,
     cell::{Cell, RefCell},
     future::ready,
     task::Waker,
@@ -79,7 +80,7 @@ impl Storage for &Gate {
                 gate.waiting.borrow_mut().push(context.waker().clone());
                 return Poll::Pending;
             }
-            Poll::Ready(if ops.is_empty() { Ok(()) } else { Err(missing()) })
+            Poll::Ready(ops.is_empty().ok_or_else(missing))
         })
     }
 
@@ -330,7 +331,7 @@ fn it_ends_when_the_observer_says_so_or_nothing_can_come() {
 fn a_full_inbox_gives_the_input_back() {
     let (mut sender, inbox) = inbox::<()>(1);
     assert!(sender.try_send(Input::Tick).is_ok() && sender.try_send(Input::Tick).is_ok());
-    assert!(matches!(sender.try_send(Input::Tick), Err(Input::Tick)));
+    assert_matches!(sender.try_send(Input::Tick), Err(Input::Tick));
     drop(inbox);
     assert!(sender.is_closed());
 }

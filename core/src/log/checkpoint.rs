@@ -103,7 +103,7 @@ pub fn write_clean_shutdown(epoch: BrokerEpoch) -> Bytes {
 /// -1 where it does not say so.
 pub fn read_clean_shutdown(bytes: &[u8]) -> BrokerEpoch {
     let text = std::str::from_utf8(bytes).unwrap_or_default().trim();
-    let epoch = text.strip_prefix(r#"{"version":0,"brokerEpoch":"#).and_then(|rest| rest.strip_suffix('}'));
+    let epoch = text.strip_circumfix(r#"{"version":0,"brokerEpoch":"#, '}');
     epoch.and_then(|epoch| epoch.trim().parse().ok()).unwrap_or(-1)
 }
 

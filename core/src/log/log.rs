@@ -417,7 +417,7 @@ impl Log {
         let segments = self.segments().flat_map(Segment::files);
         let snapshots = self.snapshots.iter().map(|offset| layout::path(&self.dir, LogFile::Snapshot(*offset)));
         let documents = [LogFile::LeaderEpochs, LogFile::PartitionMetadata].map(|file| layout::path(&self.dir, file));
-        let compacted = self.swap.as_ref().map_or_else(Vec::new, Swap::unnamed_files);
+        let compacted = self.swap.as_ref().map_or_default(Swap::unnamed_files);
         dir.retire_log(self.dir.clone(), segments.chain(snapshots).chain(documents).chain(compacted).collect());
         dir.free_hot(self.hot.cost());
         dir.remove_log(self.id, self.rewrites);

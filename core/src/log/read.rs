@@ -107,7 +107,7 @@ impl Log {
 
     fn check_offset(&self, from: Offset) -> Result<(), ErrorCode> {
         let is_there = (self.log_start_offset()..=self.log_end_offset()).contains(&from);
-        if is_there { Ok(()) } else { Err(ErrorCode::OffsetOutOfRange) }
+        is_there.ok_or(ErrorCode::OffsetOutOfRange)
     }
 
     /// As `read`, of whole batches where segments have them, though they may lie below the log's start.

@@ -151,7 +151,7 @@ impl Truncation {
         // The file is cut at the segment's size, which is counted on from an entry of the index, and no CRC covers that.
         let counted = bytes.get(..self.segment.size().saturating_sub(range.at) as usize);
         let is_right = self.segment.size() == before || counted.is_some_and(|counted| counted.ends_with(&batches));
-        if is_right { Ok(()) } else { Err(ErrorCode::CorruptMessage) }
+        is_right.ok_or(ErrorCode::CorruptMessage)
     }
 
     fn read_producers_from(&mut self, offset: Offset) {

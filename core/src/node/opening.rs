@@ -103,8 +103,7 @@ impl Opening {
             }
         };
         let catalog = self.catalog.clone();
-        let config_of =
-            |id: TopicPartition| catalog.topic(id.topic).map(|topic| Arc::clone(&topic.config)).unwrap_or_default();
+        let config_of = |id: TopicPartition| catalog.topic(id.topic).map_or_default(|topic| Arc::clone(&topic.config));
         let mut partitions = Partitions::open(&opened.dir, opened.logs, config_of);
         partitions.configure_cleaner(catalog.running_config());
         let mut topics = Topics::new(catalog, partitions, opened.dir);

@@ -50,13 +50,13 @@ impl ElectionState {
         let (mut leader, mut epoch, mut voted, mut directory, mut version) = (None, None, None, None, None);
         for field in fields.split(',') {
             let (name, value) = field.split_once(':')?;
-            let place = match name.trim().strip_prefix('"')?.strip_suffix('"')? {
+            let place = match name.trim().strip_circumfix('"', '"')? {
                 "leaderId" => &mut leader,
                 "leaderEpoch" => &mut epoch,
                 "votedId" => &mut voted,
                 "data_version" => &mut version,
                 "votedDirectoryId" => {
-                    let text = value.trim().strip_prefix('"')?.strip_suffix('"')?;
+                    let text = value.trim().strip_circumfix('"', '"')?;
                     if directory.replace(DirectoryId::parse(text)?).is_some() {
                         return None;
                     }

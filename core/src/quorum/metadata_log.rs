@@ -324,7 +324,7 @@ impl MetadataLog {
     /// What was not durable is gone, or may be. The member goes on as after a crash, once the dir is back: a leader must
     /// not go on in an epoch whose records others may have (S3, Q2).
     fn on_failed_commit(&mut self, turn: &mut Turn<'_>, dir: &mut LogDir, state: DirState) {
-        let held = self.quorum().map(Quorum::unanswered).unwrap_or_default();
+        let held = self.quorum().map_or_default(Quorum::unanswered);
         for request in held.into_iter().chain(std::mem::take(&mut self.acts).iter().filter_map(Act::request)) {
             self.answer(request, Err(ErrorCode::KafkaStorageError));
         }

@@ -113,7 +113,7 @@ impl Quorum {
     /// `NotLeaderOrFollower`; `RequestTimedOut` while that is not so yet, as Kafka says it.
     pub fn check_may_change_voters(&self) -> Result<(), ErrorCode> {
         let Role::Leader(leader) = &self.role else { return Err(ErrorCode::NotLeaderOrFollower) };
-        if self.high_watermark > leader.epoch_start { Ok(()) } else { Err(ErrorCode::RequestTimedOut) }
+        (self.high_watermark > leader.epoch_start).ok_or(ErrorCode::RequestTimedOut)
     }
 
     /// Whether an observer has all that was appended up to its last fetch but one, and still fetches: a majority that

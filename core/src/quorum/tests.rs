@@ -1,7 +1,7 @@
 mod check;
 mod net;
 
-use std::time::Duration;
+use std::{assert_matches, time::Duration};
 
 use self::net::{Faults, Net};
 use super::*;
@@ -257,7 +257,7 @@ fn who_may_stand_no_more_follows_the_leader_that_it_knows() {
     quorum.on_tick(&mut scene);
     assert_eq!(quorum.role().name(), "prospective");
     quorum.set_voters(&mut scene, Voters::new([2, 3].map(key)));
-    assert!(matches!(quorum.role(), Role::Follower(follower) if follower.leader == BrokerId(2)));
+    assert_matches!(quorum.role(), Role::Follower(follower) if follower.leader == BrokerId(2));
 }
 
 fn key(id: i32) -> ReplicaKey {

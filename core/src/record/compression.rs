@@ -83,7 +83,7 @@ fn take_array<const LEN: usize>(rest: &mut &[u8]) -> Result<[u8; LEN], BatchErro
 
 /// What a codec's format asks for.
 fn require(holds: bool) -> Result<(), BatchError> {
-    if holds { Ok(()) } else { Err(BatchError::Compressed) }
+    holds.ok_or(BatchError::Compressed)
 }
 
 #[cfg(test)]

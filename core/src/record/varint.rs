@@ -103,7 +103,7 @@ pub fn put(bytes: &mut Vec<u8>, number: i64) {
 /// Bytes that `put` adds.
 pub fn size(number: i64) -> usize {
     let bits = (number << 1 ^ number >> 63) as u64;
-    (70 - bits.leading_zeros() as usize).max(7) / 7
+    (bits | 1).bit_width().div_ceil(7) as usize
 }
 
 #[cfg(test)]

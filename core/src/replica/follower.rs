@@ -178,7 +178,7 @@ impl Partition {
             self.follow_start(turn, dir, fetched.log_start);
         }
         let has_all = do_logs_agree && fetched.records.is_empty() && fetched.high_watermark <= end;
-        if has_all { Ok(()) } else { Err(ErrorCode::KafkaStorageError) }
+        has_all.ok_or(ErrorCode::KafkaStorageError)
     }
 
     fn follow_start(&mut self, turn: &mut Turn<'_>, dir: &mut LogDir, leaders: Offset) {

@@ -53,7 +53,7 @@ pub(super) fn put_leader(writer: &mut FrameWriter, tag: u32, (leader, epoch): (B
 }
 
 fn varint_bytes(value: u32) -> u32 {
-    (32 - (value | 1).leading_zeros()).div_ceil(7)
+    (value | 1).bit_width().div_ceil(7)
 }
 
 #[cfg(test)]

@@ -81,6 +81,8 @@ fn finish(mut bytes: BytesMut) -> Frame {
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
+
     use super::*;
     use kafka_wire::{
         CreateTopicsRequest, MetadataRequest, MetadataResponse, OutboundFrameLimits, ResponseHeader, encode_request,
@@ -122,11 +124,11 @@ mod tests {
     fn what_a_version_cannot_say_or_no_frame_can_hold_is_refused() {
         let head = |version| RequestHead { api: Api::CreateTopics, version, correlation: 7, client_id: None };
         let mut request = CreateTopicsRequest::default();
-        assert!(matches!(request_frame(&head(99), &request), Err(EncodeError::UnsupportedVersion { .. })));
+        assert_matches!(request_frame(&head(99), &request), Err(EncodeError::UnsupportedVersion { .. }));
         let long = StrBytes::from("x".repeat(limits::STRING_BYTES_MAX));
         let mut topic = kafka_wire::create_topics_request::CreatableTopic::default();
         topic.name = long;
         request.topics = vec![topic; limits::PLAIN_FRAME_BYTES_MAX / limits::STRING_BYTES_MAX + 1];
-        assert!(matches!(request_frame(&head(7), &request), Err(EncodeError::FrameLimitExceeded { .. })));
+        assert_matches!(request_frame(&head(7), &request), Err(EncodeError::FrameLimitExceeded { .. }));
     }
 }

@@ -271,7 +271,7 @@ impl Reader {
         }
         let set = setting::set(self.swarm(), name, words)?;
         words.end()?;
-        if self.set.insert(set.clone()) { Ok(()) } else { Err(format!("{} is said twice", shown(&set))) }
+        self.set.insert(set.clone()).ok_or_else(|| format!("{} is said twice", shown(&set)))
     }
 
     fn end(&mut self, words: &mut Words<'_>) -> Result<(), Wrong> {

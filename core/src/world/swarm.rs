@@ -338,7 +338,7 @@ impl Swarm {
 
 /// Where the broker or the visitor stands.
 pub(super) fn rack(racks: u32, index: u32) -> String {
-    index.checked_rem(racks).map_or_else(String::new, |rack| format!("rack-{rack}"))
+    index.checked_rem(racks).map_or_default(|rack| format!("rack-{rack}"))
 }
 
 /// Limits of the broker, shrunk (O2) through configuration as anybody could.

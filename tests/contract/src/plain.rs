@@ -198,7 +198,7 @@ impl PlainBroker {
     /// `None`: there is nothing yet.
     fn fetched(&self, correlation: i32, asked: &AskedFetch) -> Option<Frame> {
         let log = self.logs.get(&asked.partition);
-        let records = log.map(|log| log.read(asked.offset, asked.bytes_max)).unwrap_or_default();
+        let records = log.map_or_default(|log| log.read(asked.offset, asked.bytes_max));
         if log.is_some_and(|log| log.next_offset() == asked.offset) {
             return None;
         }

@@ -35,7 +35,7 @@ pub(super) fn connection(bytes: &[u8]) {
     }
     broker.pass(60_000_000, 100);
     let asked = correlations_asked(stream);
-    let answered = broker.sent.remove(&hostile).map(|sent| correlations(&sent)).unwrap_or_default();
+    let answered = broker.sent.remove(&hostile).map_or_default(|sent| correlations(&sent));
     let mut left = asked.iter();
     assert!(answered.iter().all(|one| left.any(|other| one == other)), "{answered:?} is no part of {asked:?}");
 

@@ -1,5 +1,7 @@
 //! Record batches and their codecs.
 
+use std::assert_matches;
+
 use bytes::Bytes;
 use ottla_core::record::{
     Batch, BatchError, BatchLimits, Compression, HEADER_BYTES, crc::crc32c, internal::MetadataRecord,
@@ -46,7 +48,7 @@ fn decompress(codec: Compression, bytes: &[u8]) {
             let again = codec.decompress(&codec.compress(&plain), plain.len());
             assert!(again.as_ref() == Ok(&plain), "{codec:?} of {} bytes: {:?}", plain.len(), again.err());
         }
-        Err(why) => assert!(matches!(why, BatchError::TooLarge | BatchError::Compressed), "{why:?}"),
+        Err(why) => assert_matches!(why, BatchError::TooLarge | BatchError::Compressed),
     }
 }
 

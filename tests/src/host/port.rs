@@ -38,7 +38,10 @@ impl HeldPort {
 
 #[cfg(test)]
 mod tests {
-    use std::net::{TcpListener, TcpStream};
+    use std::{
+        assert_matches,
+        net::{TcpListener, TcpStream},
+    };
 
     use super::*;
 
@@ -49,7 +52,7 @@ mod tests {
             assert_eq!(TcpStream::connect(held.address()).unwrap_err().kind(), io::ErrorKind::ConnectionRefused);
             let listener = TcpListener::bind(held.address()).unwrap();
             TcpStream::connect(held.address()).unwrap();
-            assert!(matches!(HeldPort::take(held.address().port()), Err(CannotStart::PortInUse(_))));
+            assert_matches!(HeldPort::take(held.address().port()), Err(CannotStart::PortInUse(_)));
             drop(listener);
         }
     }

@@ -75,7 +75,7 @@ impl Process {
         let status = self.child.lock().wait();
         // One that does not listen for signals yet dies of them, and has opened nothing.
         let has_stopped = status.is_ok_and(|status| status.success() || status.signal() == Some(signal.as_raw()));
-        if has_stopped { Ok(()) } else { Err(Panicked) }
+        has_stopped.ok_or(Panicked)
     }
 }
 

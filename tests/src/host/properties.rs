@@ -127,7 +127,7 @@ pub(super) fn advertised(
 fn listener(value: &str) -> Result<Address, ConfigError> {
     let parse = || {
         let (host, port) = value.trim().strip_prefix("PLAINTEXT://")?.rsplit_once(':')?;
-        let host = host.strip_prefix('[').and_then(|host| host.strip_suffix(']')).unwrap_or(host);
+        let host = host.strip_circumfix('[', ']').unwrap_or(host);
         let is_name = host.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-._:%".contains(&byte));
         (is_name && (1..=253).contains(&host.len()))
             .then_some(Address { host: host.to_owned(), port: port.parse().ok()? })

@@ -52,7 +52,7 @@ pub fn run(arguments: &Arguments) -> ExitCode {
 }
 
 fn replay(scenario: Scenario, arguments: &Arguments) -> Result<ExitCode, String> {
-    let name = arguments.journal.as_ref().map(|path| path.display().to_string()).unwrap_or_default();
+    let name = arguments.journal.as_ref().map_or_default(|path| path.display().to_string());
     let replayed = journal::replay(scenario, u64::MAX).map_err(|why| format!("{name}: {why}"))?;
     if let Some(path) = &arguments.save {
         journal::save(&replayed.world, path)?;

@@ -1,5 +1,7 @@
 //! When a Produce is answered, and with what.
 
+use std::assert_matches;
+
 use ottla_core::{
     broker::{
         NetworkLimits,
@@ -127,7 +129,7 @@ fn acks_0_is_never_answered_and_a_refusal_ends_the_connection() {
     broker.send(1, &frames::produce(6, 0, "nowhere", 0, &batch("lost")));
     assert!(broker.is_closed(1));
     let last = events(&broker).into_iter().rfind(|event| matches!(event, Event::ConnectionClosed { .. }));
-    assert!(matches!(last, Some(Event::ConnectionClosed { why: CloseReason::Acks0Failed, .. })));
+    assert_matches!(last, Some(Event::ConnectionClosed { why: CloseReason::Acks0Failed, .. }));
 }
 
 /// Two records with acks=0 on their way to storage, each in a commit of its own, and a Fetch behind them that wants no wait.
@@ -179,7 +181,7 @@ fn what_was_sent_with_acks_0_is_kept_after_its_producer_has_left() {
             broker.hang_up(1);
             broker.wait(100);
             let closed = events(&broker).into_iter().rfind(|event| matches!(event, Event::ConnectionClosed { .. }));
-            assert!(matches!(closed, Some(Event::ConnectionClosed { why: CloseReason::Peer, .. })), "{closed:?}");
+            assert_matches!(closed, Some(Event::ConnectionClosed { why: CloseReason::Peer, .. }));
             assert_eq!(read_back(&mut Driven::start(Node::new(options()), storage)), kept, "{stages:?}");
         }
     }

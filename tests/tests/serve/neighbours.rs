@@ -1,6 +1,7 @@
 //! Between two machines of one process, without a socket.
 
 use std::{
+    assert_matches,
     net::TcpListener,
     ops::ControlFlow,
     sync::mpsc::{Receiver, RecvTimeoutError, channel},
@@ -152,7 +153,7 @@ fn the_others_end_is_handed_in_and_its_own_is_not() {
     pair.send(b"x");
     assert_eq!(pair.take(1), b"x");
     pair.caller.call(Do::Close);
-    assert!(matches!(pair.said.recv_timeout(SOON), Ok(Said::Closed)));
+    assert_matches!(pair.said.recv_timeout(SOON), Ok(Said::Closed));
     pair.dial();
     pair.echo.kill();
     assert_eq!(pair.heard.recv_timeout(SOON), Ok(Heard::Closed));

@@ -1,6 +1,7 @@
 //! By TCP.
 
 use std::{
+    assert_matches,
     io::{Read, Write},
     net::{Shutdown, TcpListener, TcpStream},
     thread::sleep,
@@ -53,7 +54,7 @@ fn the_peers_end_is_handed_in() {
     let mut stream = TcpStream::connect(served.address()).unwrap();
     assert_eq!(ask(&mut stream, b"x"), b"x");
     stream.shutdown(Shutdown::Write).unwrap();
-    assert!(matches!(heard.recv_timeout(Duration::from_secs(10)), Ok(Said::Closed)));
+    assert_matches!(heard.recv_timeout(Duration::from_secs(10)), Ok(Said::Closed));
 }
 
 #[test]
@@ -110,6 +111,6 @@ fn a_kill_frees_the_port_and_cuts_the_connections() {
     let mut stream = TcpStream::connect(address).unwrap();
     assert_eq!(ask(&mut stream, b"x"), b"x");
     served.kill();
-    assert!(matches!(stream.read(&mut [0]), Ok(0) | Err(_)));
+    assert_matches!(stream.read(&mut [0]), Ok(0) | Err(_));
     assert!(TcpListener::bind(address).is_ok(), "the port is still taken");
 }

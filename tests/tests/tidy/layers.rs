@@ -20,7 +20,7 @@ fn table(lib: &str) -> Layers {
     for line in lib.lines() {
         let number = line.strip_prefix("// ").and_then(|words| words.split(' ').next()?.parse::<u32>().ok());
         layer = number.or(layer);
-        if let Some(module) = line.strip_prefix("pub mod ").and_then(|rest| rest.strip_suffix(';')) {
+        if let Some(module) = line.strip_circumfix("pub mod ", ';') {
             layers
                 .insert(module.to_owned(), layer.unwrap_or_else(|| panic!("`{module}` stands in no layer of lib.rs")));
         }

@@ -65,5 +65,5 @@ pub fn does_not_start(command: &Command, why: &std::io::Error) -> String {
 pub fn output(command: &mut Command) -> Option<String> {
     let output = command.stdin(Stdio::null()).output().ok()?;
     let text = [output.stdout, output.stderr].concat();
-    output.status.success().then(|| String::from_utf8_lossy(&text).into_owned())
+    output.status.success().then(|| String::from_utf8_lossy_owned(text))
 }

@@ -69,7 +69,7 @@ pub fn quorum(node: &Node) -> Option<JsQuorum> {
         role: quorum.map_or("loading", |quorum| quorum.role().name()),
         epoch: standing.epoch,
         leader: id_of(standing.leader),
-        voters: quorum.map(|quorum| quorum.voters().ids().map(|id| id.0).collect()).unwrap_or_default(),
+        voters: quorum.map_or_default(|quorum| quorum.voters().ids().map(|id| id.0).collect()),
         log_start: offset(log.log().log_start_offset()),
         log_end: offset(log.log().log_end_offset()),
         high_watermark: offset(log.high_watermark()),

@@ -200,7 +200,7 @@ fn broker(server: &Server, now: Instant) -> JsBroker<'_> {
         id: server.id.0,
         state: server.state(now).name(),
         quorum: node.and_then(quorum),
-        partitions: node.map(|node| replicas(node, None)).unwrap_or_default(),
+        partitions: node.map_or_default(|node| replicas(node, None)),
     }
 }
 

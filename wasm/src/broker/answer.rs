@@ -221,7 +221,7 @@ impl Broker {
             why,
             epoch: dir.map_or(-1, LogDir::epoch),
             quorum: quorum(node),
-            partitions: topic.map(|topic| replicas(node, Some(topic))).unwrap_or_default(),
+            partitions: topic.map_or_default(|topic| replicas(node, Some(topic))),
         }
     }
 

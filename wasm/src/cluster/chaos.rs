@@ -142,7 +142,7 @@ impl Cluster {
                 Fault::Late(millis) => late.push(Late { from: from.0, millis }),
             }
         }
-        let troubles = self.0.seat(id.0).map(|seat| seat.troubles.get()).unwrap_or_default();
+        let troubles = self.0.seat(id.0).map_or_default(|seat| seat.troubles.get());
         set(standing.unchecked_ref(), "unheard", &to_js(&unheard));
         set(standing.unchecked_ref(), "late", &to_js(&late));
         set(standing.unchecked_ref(), "troubles", &to_js(&troubles));

@@ -146,8 +146,8 @@ fn partition_of(logs: &[(BrokerId, Vec<LogStanding>)], topic: &str, told: &Parti
         last_stable_offset: offset(|log| log.last_stable),
         bytes: log.as_ref().map_or(0.0, |log| log.bytes),
         segments: log.as_ref().map_or(0, |log| log.segments),
-        indexes: log.as_ref().map(|log| log.indexes.clone()).unwrap_or_default(),
-        newest_segments: log.map(|log| log.newest.into_iter().map(segment_of).collect()).unwrap_or_default(),
+        indexes: log.as_ref().map_or_default(|log| log.indexes.clone()),
+        newest_segments: log.map_or_default(|log| log.newest.into_iter().map(segment_of).collect()),
     }
 }
 

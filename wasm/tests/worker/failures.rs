@@ -1,5 +1,7 @@
 //! What the browser does to a database, and what storage says of it.
 
+use std::assert_matches;
+
 use bytes::Bytes;
 use ottla_core::{
     effect::{Outcome, StorageErrorKind, WriteOp},
@@ -130,7 +132,7 @@ async fn a_transaction_that_does_not_end_is_unknown_and_closes_the_database() {
     let why = storage.commit(vec![append("log", 4, b" never")], true).await.unwrap_err();
     assert_eq!(why.kind, StorageErrorKind::Gone);
     let again = IdbStorage::open("held", Durability::Strict).await.unwrap();
-    assert!(matches!(&held(&again, "log").await[..], b"kept" | b"kept perhaps"));
+    assert_matches!(&held(&again, "log").await[..], b"kept" | b"kept perhaps");
 }
 
 /// I7: both requests wait for a tab that does not let go, and are carried out when nobody waits for them any more.

@@ -1,5 +1,7 @@
 //! What is done about room, look by look, without a browser that has run out of it.
 
+use std::assert_matches;
+
 use ottla_wasm::cluster::room::{BYTES as MIB, Keeping, LOOK, LOOKS, Next, Pace, Standing, Step};
 use wasm_bindgen_test::wasm_bindgen_test;
 
@@ -68,6 +70,6 @@ fn rests_come_ever_more_seldom_and_soon_again_once_something_was_removed() {
 #[wasm_bindgen_test]
 fn with_room_nothing_rests_and_what_grows_is_looked_at_sooner() {
     let mut pace = Pace::default();
-    assert!(matches!(pace.on_look(MIB, false), Next::LookAfter(after) if after < LOOK));
+    assert_matches!(pace.on_look(MIB, false), Next::LookAfter(after) if after < LOOK);
     assert!((0..LOOKS).all(|_| pace.on_look(MIB, false) == Next::LookAfter(LOOK)));
 }

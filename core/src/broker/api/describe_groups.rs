@@ -81,7 +81,7 @@ fn missing(turn: &mut Turn<'_>, ask: Ask, why: String) -> DescribedGroup {
 }
 
 fn described(group: &Classic) -> DescribedGroup {
-    let text = |text: Option<&Arc<str>>| text.map(|text| StrBytes::from(&**text)).unwrap_or_default();
+    let text = |text: Option<&Arc<str>>| text.map_or_default(|text| StrBytes::from(&**text));
     let protocol = group.protocol().filter(|_| group.phase() == Phase::Stable);
     let mut told = DescribedGroup::default();
     told.group_state = StrBytes::from(group.phase_name());

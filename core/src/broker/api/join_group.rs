@@ -120,7 +120,7 @@ pub(in crate::broker) fn answer(turn: &mut Turn<'_>, ask: Ask, joined: &Joined) 
     if ask.version < NO_PROTOCOL_FROM {
         response.protocol_name.get_or_insert_default();
     }
-    response.leader = joined.leader.as_ref().map(text).unwrap_or_default();
+    response.leader = joined.leader.as_ref().map_or_default(text);
     response.skip_assignment = joined.may_skip_assignment && ask.version >= SKIPPING_FROM;
     response.member_id = text(&joined.member);
     let members = joined.members.iter().map(|(id, instance, metadata)| {

@@ -61,7 +61,7 @@ impl Topics {
             BROKER_RESOURCE | BROKER_LOGGER => {
                 self.catalog.told_brokers().into_iter().map(|broker| broker.id.to_string()).collect()
             }
-            _ => ResourceKind::from_number(kind).map(|kind| self.catalog.configured(kind)).unwrap_or_default(),
+            _ => ResourceKind::from_number(kind).map_or_default(|kind| self.catalog.configured(kind)),
         }
     }
 }

@@ -110,7 +110,7 @@ impl Groups {
         }
         let offsets = coordinator.committed().offsets().get(&*group.group_id);
         told.topics = match &group.topics {
-            None => offsets.map(|offsets| all(topics, ask, offsets)).unwrap_or_default(),
+            None => offsets.map_or_default(|offsets| all(topics, ask, offsets)),
             Some(asked) => asked.iter().map(|asked| one(turn, topics, ask, (asked, offsets))).collect(),
         };
         let is_unknown = |told: &OffsetFetchResponseTopics| {

@@ -45,7 +45,7 @@ impl Letter {
         let head = RequestHead { api, version: *api.served().end(), correlation: 0, client_id: None };
         let frame = message::request_frame(&head, request);
         debug_assert!(frame.is_ok(), "a request of one's own can be said");
-        let frame = frame.map(|frame| frame.to_bytes().slice(4..)).unwrap_or_default();
+        let frame = frame.map_or_default(|frame| frame.to_bytes().slice(4..));
         Self { frame, host: IpAddr::V4(Ipv4Addr::LOCALHOST) }
     }
 }

@@ -3,6 +3,8 @@
 mod envelope;
 mod registration;
 
+use std::assert_matches;
+
 use bytes::BytesMut;
 use kafka_wire_core::{ApiVersion, KafkaEncode};
 use proptest::prelude::*;
@@ -217,8 +219,8 @@ fn every_version_is_read_and_answered() {
             assert_eq!(std::mem::discriminant(&asked), std::mem::discriminant(question));
             let answer = Answer { standing: standing(3, 2), said: Ok(Said::Heard) };
             let reply = Reply::Quorum { answer, leader: Some(member(2).address) };
-            assert!(matches!(write(ask, reply), Handled::Reply(_)), "{question:?} {version}");
-            assert!(matches!(refuse(ask, ErrorCode::InconsistentClusterId), Handled::Reply(_)));
+            assert_matches!(write(ask, reply), Handled::Reply(_), "{question:?} {version}");
+            assert_matches!(refuse(ask, ErrorCode::InconsistentClusterId), Handled::Reply(_));
         }
     }
 }

@@ -1,3 +1,5 @@
+use std::assert_matches;
+
 use super::*;
 
 const START: Instant = Instant(1_000_000);
@@ -47,7 +49,7 @@ fn one_that_was_silent_asks_to_be_unfenced_again() {
     registration.say(START);
     assert!(registration.on_heartbeat(&mut rng, START, (12, told(true, true, false))));
     assert_eq!(registration.life(), Life::Recovering);
-    assert!(matches!(registration.say(START), Some(Saying::Heartbeat { want_fence: false, .. })));
+    assert_matches!(registration.say(START), Some(Saying::Heartbeat { want_fence: false, .. }));
 }
 
 #[test]
@@ -64,7 +66,7 @@ fn one_that_is_forgotten_registers_as_another() {
 fn it_leaves_when_it_may() {
     let (mut registration, mut rng) = running();
     assert!(registration.leave(START));
-    assert!(matches!(registration.say(START), Some(Saying::Heartbeat { want_shut_down: true, .. })));
+    assert_matches!(registration.say(START), Some(Saying::Heartbeat { want_shut_down: true, .. }));
     registration.on_heartbeat(&mut rng, START, (12, told(true, false, false)));
     assert_eq!(registration.life(), Life::Leaving);
     let later = START + RegistrationOptions::default().retry;

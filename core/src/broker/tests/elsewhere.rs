@@ -2,6 +2,8 @@
 
 mod lagging;
 
+use std::assert_matches;
+
 use kafka_wire::{
     DescribeProducersRequest, DescribeProducersResponse, DescribeTopicPartitionsRequest,
     DescribeTopicPartitionsResponse, FetchRequest, FetchResponse, ListOffsetsRequest, ListOffsetsResponse,
@@ -333,7 +335,7 @@ fn a_new_leader_does_not_say_that_there_is_no_record_before_it_knows() {
     let sought =
         |timestamp| Sought { id: PARTITION, place: (0, 0), timestamp, sight: crate::replica::Sight::Uncommitted };
     let search = |broker: &TestBroker, time| broker.topics.search(sought(time), &mut 0);
-    assert!(matches!(search(&broker, 2), Ok(TimestampSearch::Found { offset: 1, .. })));
+    assert_matches!(search(&broker, 2), Ok(TimestampSearch::Found { offset: 1, .. }));
     assert_eq!(search(&broker, 3).err(), Some(ErrorCode::OffsetNotAvailable));
     assert_eq!(
         [4, 5].map(|version| latest(&mut broker, version)),
@@ -341,7 +343,7 @@ fn a_new_leader_does_not_say_that_there_is_no_record_before_it_knows() {
     );
     let level = FollowerPosition { replica: BrokerId(2), epoch: 2, log_end: 4, log_start: 0, has_room: true };
     broker.turn(|topics, turn| topics.partitions.on_position(turn, PARTITION, level));
-    assert!(matches!(search(&broker, 3), Ok(TimestampSearch::NotFound)));
+    assert_matches!(search(&broker, 3), Ok(TimestampSearch::NotFound));
 }
 
 #[test]

@@ -1,5 +1,7 @@
 //! A whole broker at its two doors: what comes in by which, and how what its peers ask is answered.
 
+use std::assert_matches;
+
 use bytes::Bytes;
 use kafka_wire::*;
 
@@ -154,7 +156,7 @@ fn nobody_comes_in_by_the_brokers_door_of_who_is_on_its_own() {
     let alone = Broker::new(TestBroker::new().topics, NetworkLimits::default(), StageTimes::default());
     stage.broker = alone;
     stage.turn(|broker, turn| broker.on_opened(turn, PEER, (Listener::Broker, "10.0.0.2:4000")));
-    assert!(matches!(stage.effects[..], [Effect::Close { connection: PEER }]), "{:?}", stage.effects);
+    assert_matches!(stage.effects[..], [Effect::Close { connection: PEER }]);
 }
 
 #[test]

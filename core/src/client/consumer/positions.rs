@@ -152,6 +152,6 @@ impl Consumer {
         let nowhere = |partition: &Partition| partition.place == Place::Reset(OffsetReset::None);
         let nowhere = self.partitions.iter().filter(|(_, partition)| nowhere(partition)).map(|(of, _)| of.clone());
         let nowhere: Vec<NamedPartition> = nowhere.collect();
-        if nowhere.is_empty() { Ok(()) } else { Err(ConsumerError::NoOffset(nowhere).into()) }
+        nowhere.is_empty().ok_or_else(|| ConsumerError::NoOffset(nowhere).into())
     }
 }

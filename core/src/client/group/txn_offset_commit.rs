@@ -63,5 +63,5 @@ pub(in crate::client) fn read(answer: &Answer, offsets: &[PartitionOffset]) -> R
         }
         count += 1;
     }
-    if count == offsets.len() { Ok(()) } else { Err(answer.bad()) }
+    (count == offsets.len()).ok_or_else(|| answer.bad())
 }

@@ -39,7 +39,7 @@ impl Producer {
                 if let Some(queue) = self.accumulator.queue(&sent.topic, sent.partition) {
                     queue.sequences.on_kept(sent);
                 }
-                let tickets = self.accumulator.remove(of, true).map(|batch| batch.tickets).unwrap_or_default();
+                let tickets = self.accumulator.remove(of, true).map_or_default(|batch| batch.tickets);
                 self.past.push(ended(of, tickets.len(), Ok(base_offset)));
                 for (offset, ticket) in (0..).zip(tickets) {
                     let offset = base_offset.map(|base| base.saturating_add(offset));
@@ -91,7 +91,7 @@ impl Producer {
     pub(super) fn refuse(&mut self, turn: &mut Turn<'_>, of: BatchName<'_>, refusal: &Refusal) {
         self.has_moved = true;
         self.transactions.on_refused(&refusal.error);
-        let tickets = self.accumulator.remove(of, false).map(|batch| batch.tickets).unwrap_or_default();
+        let tickets = self.accumulator.remove(of, false).map_or_default(|batch| batch.tickets);
         self.past.push(ended(of, tickets.len(), Err(refusal.of_record(0))));
         for (index, ticket) in (0..).zip(tickets) {
             let Some(ticket) = ticket else { continue };

@@ -1,6 +1,6 @@
 //! Connections that fail, calls that are given up, queues that are full.
 
-use std::time::Duration;
+use std::{assert_matches, time::Duration};
 
 use kafka_wire::SyncGroupResponse;
 
@@ -61,13 +61,13 @@ fn a_dial_that_hangs_is_given_up() {
     let mut stage = Stage::with_options(Script::default(), options);
     let call = Input::Call(ClientCall::Ask { call: Default::default(), question: Question::DescribeCluster });
     let effects = stage.turn(call);
-    assert!(matches!(&effects[..], [Effect::Dial { dial: DialId(1), .. }]), "{effects:?}");
+    assert_matches!(&effects[..], [Effect::Dial { dial: DialId(1), .. }]);
     stage.now.monotonic = stage.client.next_deadline().unwrap();
     assert_eq!(stage.now.monotonic.since(crate::time::Instant(1_000_000)), Duration::from_secs(10));
     assert!(stage.turn(Input::Tick).is_empty());
     // It comes after all, and nobody wants it.
     let late = stage.turn(Input::Dialled { dial: DialId(1), connection: ConnectionId(5) });
-    assert!(matches!(&late[..], [Effect::Close { connection: ConnectionId(5) }]), "{late:?}");
+    assert_matches!(&late[..], [Effect::Close { connection: ConnectionId(5) }]);
 }
 
 #[test]
@@ -183,16 +183,16 @@ fn calls_that_wait_are_bounded() {
 fn without_anyone_to_ask_calls_time_out() {
     let mut stage = Stage::with_options(Script::default(), ClientOptions::new(Vec::new()));
     let Err(ClientError::TimedOut(Some(why))) = stage.answer_to(Question::DescribeCluster) else { panic!() };
-    assert!(matches!(*why, ClientError::Unreachable(_)));
+    assert_matches!(*why, ClientError::Unreachable(_));
 }
 
 #[test]
 fn what_no_request_can_say_is_refused_at_once() {
     let mut stage = Stage::new(Script::default());
     let call = stage.ask(Question::Fetch(FetchFrom::new(&"x".repeat(250), 0, 0)));
-    assert!(matches!(stage.result(call), Some(Err(ClientError::Kafka(ErrorCode::InvalidTopicException, _)))));
+    assert_matches!(stage.result(call), Some(Err(ClientError::Kafka(ErrorCode::InvalidTopicException, _))));
     let call = stage.ask(Question::Fetch(FetchFrom { wait: Duration::MAX, ..FetchFrom::new("t", 0, 0) }));
-    assert!(matches!(stage.result(call), Some(Err(ClientError::Invalid(_)))));
+    assert_matches!(stage.result(call), Some(Err(ClientError::Invalid(_))));
 }
 
 #[test]
@@ -200,7 +200,7 @@ fn inputs_that_are_none_of_its_are_let_pass() {
     let mut stage = Stage::new(Script::default());
     let connection = ConnectionId(99);
     let opened = Input::Opened { connection, listener: Listener::Client, peer: "someone".to_owned() };
-    assert!(matches!(&stage.turn(opened)[..], [Effect::Close { .. }]));
+    assert_matches!(&stage.turn(opened)[..], [Effect::Close { .. }]);
     for input in [
         Input::Bytes { connection, bytes: "x".into() },
         Input::Closed { connection },

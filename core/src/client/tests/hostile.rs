@@ -1,5 +1,7 @@
 //! A broker that lies.
 
+use std::assert_matches;
+
 use bytes::{BufMut, Bytes, BytesMut};
 use proptest::prelude::*;
 
@@ -103,7 +105,7 @@ fn answers_come_out_however_they_are_cut() {
         assert_eq!(stage.result(call), None);
         stage.input(crate::effect::Input::Bytes { connection: heard.connection, bytes: frame.slice(at..at + 1) });
     }
-    assert!(matches!(stage.result(call), Some(Ok(Reply::Fetch(fetched))) if fetched.batches.len() == 1));
+    assert_matches!(stage.result(call), Some(Ok(Reply::Fetch(fetched))) if fetched.batches.len() == 1);
 }
 
 fn right_answer_of(stage: &Stage, question: &Question) -> Bytes {

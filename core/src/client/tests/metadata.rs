@@ -1,6 +1,6 @@
 //! Handshakes, and finding who leads.
 
-use std::time::Duration;
+use std::{assert_matches, time::Duration};
 
 use kafka_wire::{MetadataResponse, metadata_response::MetadataResponseBroker};
 
@@ -233,5 +233,5 @@ fn where_no_other_can_be_reached_each_is_tried_once_for_a_second_opinion() {
         effects = stage.turn(Input::DialFailed { dial: *dial, why: "refused".to_owned() });
     }
     assert_eq!(ports, [2, 3]);
-    assert!(matches!(effects[..], [Effect::Write { .. }]));
+    assert_matches!(effects[..], [Effect::Write { .. }]);
 }

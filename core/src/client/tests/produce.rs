@@ -2,7 +2,7 @@
 
 mod idempotence;
 
-use std::time::Duration;
+use std::{assert_matches, time::Duration};
 
 use super::{questions::*, stage::*};
 use crate::{
@@ -191,7 +191,7 @@ fn what_is_too_large_is_refused_before_it_is_sent() {
     let too_large = ClientError::TooLarge { bytes: 61 + 21 + 1 + 2 + 1000 + 1, bytes_max: 1000 };
     assert_eq!(stage.answer_to(Question::Produce(new)), Ok(Reply::Produce(vec![Err(too_large), kept(0)])));
     let call = stage.ask(Question::Produce(records(&[])));
-    assert!(matches!(stage.result(call), Some(Err(ClientError::Invalid(_)))));
+    assert_matches!(stage.result(call), Some(Err(ClientError::Invalid(_))));
 }
 
 #[test]

@@ -1,5 +1,7 @@
 //! That what is sent between a beginning and an end counts as a whole, or not at all.
 
+use std::assert_matches;
+
 use kafka_wire::{EndTxnRequest, FindCoordinatorRequest};
 
 use super::{questions::*, stage::*};
@@ -52,7 +54,7 @@ fn ends(stage: &Stage) -> Vec<bool> {
 }
 
 fn invalid(result: Result<Reply, ClientError>) {
-    assert!(matches!(result, Err(ClientError::Invalid(_))), "{result:?}");
+    assert_matches!(result, Err(ClientError::Invalid(_)));
 }
 
 #[test]
@@ -110,7 +112,7 @@ fn nothing_is_sent_outside_of_a_transaction() {
     invalid(stage.answer_to(Question::BeginTransaction));
     invalid(stage.answer_to(COMMIT));
     let mut stage = ready();
-    assert!(matches!(first(stage.answer_to(Question::Produce(records(&["a"])))), Err(ClientError::Invalid(_))));
+    assert_matches!(first(stage.answer_to(Question::Produce(records(&["a"])))), Err(ClientError::Invalid(_)));
     invalid(stage.answer_to(offsets()));
     invalid(stage.answer_to(ABORT));
     assert_eq!(stage.script.heard_of(Api::Produce).len(), 0);

@@ -1,3 +1,5 @@
+use std::assert_matches;
+
 use bytes::Bytes;
 use proptest::prelude::*;
 
@@ -91,7 +93,7 @@ fn a_topic_deleted_and_created_again_is_another() {
     let mut catalog = with_topic("one");
     let id = catalog.topic_named("one").unwrap().id;
     let changes = catalog.delete_topic(id).unwrap();
-    assert!(matches!(&changes[..], [Change::TopicDeleted(topic)] if topic.id == id));
+    assert_matches!(&changes[..], [Change::TopicDeleted(topic)] if topic.id == id);
     assert_eq!(error(catalog.delete_topic(id)), ErrorCode::UnknownTopicId);
     catalog.create_topic(&mut Rng::new(9), &named("one")).unwrap();
     assert_ne!(catalog.topic_named("one").unwrap().id, id);

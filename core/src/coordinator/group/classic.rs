@@ -161,7 +161,7 @@ impl Classic {
                 Some(_) => {}
             }
         }
-        if self.members.contains_key(member) { Ok(()) } else { Err(ErrorCode::UnknownMemberId) }
+        self.members.contains_key(member).ok_or(ErrorCode::UnknownMemberId)
     }
 
     /// A member is there.

@@ -6,7 +6,7 @@ mod merging;
 mod padded;
 mod retention;
 
-use std::time::Duration;
+use std::{assert_matches, time::Duration};
 
 use self::broker::*;
 use super::*;
@@ -366,7 +366,7 @@ fn it_ends_though_others_keep_storage_busy() {
         broker.dir.enqueue([WriteOp::Put { file: "other".into(), bytes: bytes.clone() }], None, false);
         broker.step(&mut running).expect("power is there")
     });
-    assert!(matches!(steps.find(|step| *step != Step::Working), Some(Step::Done(_))));
+    assert_matches!(steps.find(|step| *step != Step::Working), Some(Step::Done(_)));
 }
 
 #[test]

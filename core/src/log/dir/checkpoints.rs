@@ -133,6 +133,8 @@ impl LogDir {
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
+
     use super::*;
     use crate::{
         effect::{Effect, Outcome, StorageError, StorageErrorKind},
@@ -183,7 +185,7 @@ mod tests {
         let ((), io) = turn(&mut dir, &mut ids, |dir, _| dir.set_log_start(ID, 5));
         let why = StorageError { outcome: Outcome::Definite, kind: StorageErrorKind::Aborted, detail: String::new() };
         let (lost, io) = turn(&mut dir, &mut ids, |dir, turn| dir.on_failed(turn, io.unwrap(), why));
-        assert!(matches!(lost, Some(CommitOutcome::Failed { lost, .. }) if lost == [Mark::LogStart(ID, 5)]));
+        assert_matches!(lost, Some(CommitOutcome::Failed { lost, .. }) if lost == [Mark::LogStart(ID, 5)]);
         // The dir is read-only, and tries again only where somebody waits for it.
         assert_eq!((dir.durable_log_start(ID), io), (3, None));
         let ((), io) = turn(&mut dir, &mut ids, |dir, _| dir.await_log_starts());
@@ -196,7 +198,7 @@ mod tests {
         let ((), io) = turn(&mut dir, &mut ids, |dir, _| dir.set_log_start(TopicPartition { partition: 1, ..ID }, 7));
         let (done, _) = turn(&mut dir, &mut ids, |dir, turn| dir.on_committed(turn, io.unwrap()));
         let moved = Mark::LogStart(TopicPartition { partition: 1, ..ID }, 7);
-        assert!(matches!(done, Some(CommitOutcome::Committed(marks)) if marks.contains(&moved) && marks.len() == 1));
+        assert_matches!(done, Some(CommitOutcome::Committed(marks)) if marks.contains(&moved) && marks.len() == 1);
         dir.remove_log(ID, 0);
         assert_eq!(dir.durable_log_start(ID), 0);
     }

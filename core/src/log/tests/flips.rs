@@ -104,7 +104,7 @@ fn behind_the_recovery_point_a_damaged_batch_that_another_follows_is_no_torn_end
     let size = give(&mut follower, 3);
     // Its offset, its last offset, a record.
     for (case, mut world) in flips(&follower, LogFile::Log(0), (0..8).chain(23..27).chain([99]).map(|at| size + at)) {
-        let why = world.open(|_| listed()).unwrap().err().map(|fatal| fatal.why).unwrap_or_default();
+        let why = world.open(|_| listed()).unwrap().err().map_or_default(|fatal| fatal.why);
         assert!(why.contains(&format!("the batch at byte {size} is damaged")), "{case}: {why}");
     }
 }

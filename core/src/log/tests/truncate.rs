@@ -1,5 +1,7 @@
 //! Cutting the end of a log off while it is in use, hot and cold, and power lost at any call of it.
 
+use std::assert_matches;
+
 use super::{
     check,
     follower::{Follower, assert_holds, open},
@@ -147,7 +149,7 @@ fn a_cut_that_failed_is_done_before_the_next_append() {
         follower.world.fault = Some((follower.world.calls + call, Fault::Definite(StorageErrorKind::Aborted)));
         let end = follower.truncate(follower.log.log_end_offset() / 3);
         follower.settle();
-        assert!(matches!(follower.dir.state(), DirState::ReadOnly(_)), "call {call}");
+        assert_matches!(follower.dir.state(), DirState::ReadOnly(_), "call {call}");
         follower.world.pass(10_000);
         follower.dir.on_tick(&mut follower.world.turn());
         follower.settle();
@@ -316,7 +318,7 @@ fn no_time_is_found_in_what_is_cut_off_and_still_in_the_file() {
     let TimestampSearch::Load { at_or_after, range } = log.search_timestamp(Timestamp(15), &mut 0) else { panic!() };
     let bytes = world.disk.load(&range.file, range.at, range.len).unwrap();
     let found = log.search_timestamp_in(at_or_after, &range, bytes, &mut 0);
-    assert!(matches!(found, Ok(TimestampSearch::Found { timestamp: Timestamp(30), .. })), "{found:?}");
+    assert_matches!(found, Ok(TimestampSearch::Found { timestamp: Timestamp(30), .. }));
 }
 
 #[test]

@@ -1,7 +1,7 @@
 mod net;
 mod storage;
 
-use std::time::Duration;
+use std::{assert_matches, time::Duration};
 
 use self::net::{Net, Trouble, add, key, update};
 use crate::{
@@ -135,7 +135,7 @@ fn a_damaged_snapshot_of_the_leaders_is_not_taken() {
     net.heal();
     net.run_for(3 * SECOND);
     assert_eq!((net.told_end(away), net.snapshots_loaded()), (before, 0));
-    assert!(matches!(net.noted[..], [Event::SnapshotRefused { .. }, ..]), "{:?}", net.noted);
+    assert_matches!(net.noted[..], [Event::SnapshotRefused { .. }, ..]);
     assert!(net.noted.len() < 10, "it rests in between: {} times", net.noted.len());
     assert!(net.take_snapshot(leader));
     net.run_for(5 * SECOND);

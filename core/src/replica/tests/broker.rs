@@ -257,7 +257,7 @@ pub(super) struct Listed {
 }
 
 pub(super) fn topics_of(document: Option<&Bytes>) -> Vec<Listed> {
-    let text = document.map(|bytes| String::from_utf8(bytes.to_vec()).expect("text")).unwrap_or_default();
+    let text = document.map_or_default(|bytes| String::from_utf8(bytes.to_vec()).expect("text"));
     let topic = |line: &str| {
         let [id, name, partitions, is_flushing, segment_bytes] = line.split(' ').collect::<Vec<_>>()[..] else {
             panic!("no topic: {line}")

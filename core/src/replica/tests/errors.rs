@@ -1,6 +1,8 @@
 //! S3, and what decision 2 says of a failed commit: an error at any storage call loses nothing that anyone was
 //! told of, and the dir takes appends again, in a higher epoch, or is opened again.
 
+use std::assert_matches;
+
 use super::{
     broker::Broker,
     crash::{go_on, in_case, open},
@@ -56,7 +58,7 @@ fn an_error_of_which_nobody_knows_what_it_did_closes_the_dir_until_it_is_opened_
         for call in first_call().. {
             let Some(mut broker) = run(call, fault) else { break };
             in_case(format!("{fault:?} at {call}"), || {
-                assert!(matches!(broker.dir.state(), DirState::Offline(_)));
+                assert_matches!(broker.dir.state(), DirState::Offline(_));
                 assert!(broker.world.next_call().is_none());
                 assert_refused(&mut broker);
                 assert!(broker.world.next_call().is_none(), "nothing is asked of a dir that is offline");

@@ -133,7 +133,7 @@ fn is_answered(track: &Track, expectation: &Expectation) -> Result<(), String> {
         (Expectation::Records(expected), Answer::Done { records, .. }) => return expected.compare(records),
         _ => false,
     };
-    if is_so { Ok(()) } else { Err(answer.shown()) }
+    is_so.ok_or_else(|| answer.shown())
 }
 
 impl Seen {

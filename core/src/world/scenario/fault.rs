@@ -277,11 +277,11 @@ pub(super) fn check(fault: &Fault, swarm: &Swarm) -> Result<(), Wrong> {
 }
 
 pub(super) fn check_broker(server: u32, swarm: &Swarm) -> Result<(), Wrong> {
-    if server < swarm.brokers { Ok(()) } else { Err(format!("there is no broker {}", server + 1)) }
+    (server < swarm.brokers).ok_or_else(|| format!("there is no broker {}", server + 1))
 }
 
 pub(super) fn check_visitor(visitor: u32, swarm: &Swarm) -> Result<(), Wrong> {
-    if visitor < swarm.visitors { Ok(()) } else { Err(format!("there is no visitor-{}", visitor + 1)) }
+    (visitor < swarm.visitors).ok_or_else(|| format!("there is no visitor-{}", visitor + 1))
 }
 
 impl fmt::Display for Path {

@@ -210,7 +210,7 @@ impl<'a> Word<'a> {
 
     /// The index from 0 of `broker-1` or `1`.
     pub fn broker(self) -> Result<u32, Wrong> {
-        let number = self.0.strip_prefix("broker-").unwrap_or(self.0);
+        let number = self.0.trim_prefix("broker-");
         index(number).ok_or_else(|| format!("{} is no broker such as 1 or broker-1", shown(self.0)))
     }
 

@@ -100,7 +100,7 @@ impl Visitor {
     }
 
     pub(in crate::world) fn take_news(&mut self) -> Vec<News> {
-        self.reader.as_mut().map(|reader| std::mem::take(&mut reader.news)).unwrap_or_default()
+        self.reader.as_mut().map_or_default(|reader| std::mem::take(&mut reader.news))
     }
 }
 
@@ -125,7 +125,7 @@ impl Reader {
                     let (topic, partition, offset) = (read.topic, read.partition, read.record.offset);
                     self.read.push_back(ReadRecord { topic, partition, offset, value });
                 }
-                self.read.drain(..self.read.len().saturating_sub(READ_KEPT));
+                self.read.retain_back(READ_KEPT);
                 News { what: "read", why: "", partitions, records: count }
             }
             Ok(Polled::Assigned(partitions)) => news("assigned", partitions),

@@ -96,7 +96,7 @@ fn wait_until_replicas_are_the_same(nodes: &Nodes) {
         insist(&format!("the replicas of {file} are the same"), || {
             let (theirs, ours) = (read(THEIR_BROKER), OURS.map(read));
             let is_same = !theirs.is_empty() && ours.iter().all(|bytes| *bytes == theirs);
-            if is_same { Ok(()) } else { Err((theirs.len(), ours.map(|bytes| bytes.len()))) }
+            is_same.ok_or_else(|| (theirs.len(), ours.map(|bytes| bytes.len())))
         });
     }
 }

@@ -60,7 +60,7 @@ pub fn all(folder: &Path) -> Result<Vec<Mutant>, String> {
 }
 
 fn read(path: &Path) -> Result<Mutant, String> {
-    let name = path.file_stem().map(|stem| stem.to_string_lossy().into_owned()).unwrap_or_default();
+    let name = path.file_stem().map_or_default(|stem| stem.to_string_lossy().into_owned());
     Mutant::parse(name, &super::read(path)?).map_err(|why| format!("{}: {why}", path.display()))
 }
 

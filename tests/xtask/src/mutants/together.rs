@@ -55,7 +55,7 @@ fn first_error(tree: &Tree) -> Result<Option<String>, String> {
 
 #[cfg(test)]
 mod tests {
-    use std::fs;
+    use std::{assert_matches, fs};
 
     use super::{super::patch, *};
 
@@ -84,7 +84,7 @@ mod tests {
     #[test]
     fn one_whose_line_is_gone_is_named() {
         let broken = broken_of("one\n", &[["A", "one", "1"], ["B", "two", "2"]]).unwrap();
-        assert!(matches!(&broken[..], [only] if only.starts_with("B: ")), "{broken:?}");
+        assert_matches!(&broken[..], [only] if only.starts_with("B: "));
     }
 
     #[test]

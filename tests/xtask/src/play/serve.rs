@@ -3,7 +3,6 @@
 
 use std::{
     collections::{BTreeMap, HashMap},
-    convert::Infallible,
     fs, io,
     net::TcpListener,
     path::{Component, Path, PathBuf},
@@ -58,7 +57,7 @@ pub fn site(folder: &Path, headers: &Path, port: u16) -> Result<Site, String> {
 
 /// Answers until the process ends. Each connection is a task of its own: a browser keeps several open that it asks nothing
 /// on, and none of them may keep another waiting.
-pub fn serve(listener: TcpListener, site: Site) -> io::Result<Infallible> {
+pub fn serve(listener: TcpListener, site: Site) -> io::Result<!> {
     listener.set_nonblocking(true)?;
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
     runtime.block_on(async {
@@ -71,7 +70,7 @@ pub fn serve(listener: TcpListener, site: Site) -> io::Result<Infallible> {
             };
             let site = Arc::clone(&site);
             tokio::spawn(async move {
-                let answer = service_fn(async |request| Ok::<_, Infallible>(site.answer(&request)));
+                let answer = service_fn(async |request| Ok::<_, !>(site.answer(&request)));
                 // A browser that went away while we answered is no failure of ours.
                 let _ = http1::Builder::new().serve_connection(TokioIo::new(stream), answer).await;
             });

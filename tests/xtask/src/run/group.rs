@@ -135,6 +135,8 @@ fn signal(group: u32, _: Signal) {
 
 #[cfg(all(test, unix))]
 mod tests {
+    use std::assert_matches;
+
     use super::*;
 
     fn log() -> File {
@@ -150,7 +152,7 @@ mod tests {
         let mut hanging = Command::new("sh");
         let end =
             run_within(hanging.args(["-c", script]).current_dir(&dir), &log(), Duration::from_millis(200)).unwrap();
-        assert!(matches!(end, End::Silent), "{end:?}");
+        assert_matches!(end, End::Silent);
         assert!(start.elapsed() < Duration::from_secs(20));
         File::create(dir.path().join("over")).unwrap();
         thread::sleep(Duration::from_secs(1));
@@ -161,7 +163,7 @@ mod tests {
     fn a_program_that_says_something_may_take_its_time() {
         let script = "for _ in 1 2 3 4 5 6 7 8 9 10 11 12; do sleep 0.2; echo here; done";
         let end = run_within(Command::new("sh").args(["-c", script]), &log(), Duration::from_secs(2)).unwrap();
-        assert!(matches!(end, End::Exited(status) if status.success()), "{end:?}");
+        assert_matches!(end, End::Exited(status) if status.success());
     }
 
     /// In a process of its own, which is this test once more.
@@ -184,6 +186,6 @@ mod tests {
     #[test]
     fn an_ended_program_gives_its_status() {
         let end = run(Command::new("sh").args(["-c", "exit 3"]), &log()).unwrap();
-        assert!(matches!(end, End::Exited(status) if status.code() == Some(3)), "{end:?}");
+        assert_matches!(end, End::Exited(status) if status.code() == Some(3));
     }
 }

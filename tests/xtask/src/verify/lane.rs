@@ -104,7 +104,7 @@ fn one(command: &mut Command, log: &Log) -> Result<(), String> {
 
 #[cfg(test)]
 mod tests {
-    use std::time::Duration;
+    use std::{assert_matches, time::Duration};
 
     use super::*;
     use crate::{tools::Tool, verify::suites};
@@ -165,6 +165,6 @@ mod tests {
         let page = |verdict| [Ended { name: "page", verdict, took: Duration::ZERO }];
         assert_eq!(left_out(&context, &suite, &page(Verdict::Passed)), None);
         let verdict = left_out(&context, &suite, &page(Verdict::Failed("it does not build".to_owned())));
-        assert!(matches!(verdict, Some(Verdict::LeftOut(_))), "{verdict:?}");
+        assert_matches!(verdict, Some(Verdict::LeftOut(_)));
     }
 }

@@ -72,7 +72,7 @@ pub fn licences() -> Result<(), String> {
         serde_json::from_str(&read("web/package-lock.json")?).map_err(|why| format!("package-lock.json: {why}"))?;
     let mut wrong = deny.crates(&metadata);
     wrong.extend(deny.npm_packages(&npm));
-    if wrong.is_empty() { Ok(()) } else { Err(format!("{} wrong\n{}", wrong.len(), wrong.join("\n"))) }
+    wrong.is_empty().ok_or_else(|| format!("{} wrong\n{}", wrong.len(), wrong.join("\n")))
 }
 
 impl Deny {
@@ -115,7 +115,7 @@ impl Deny {
             .map_err(|why| format!("its licence {license:?} cannot be read: {}", why.reason))?;
         // Whole requirements are compared, so an exception (`WITH …`) must be allowed by name.
         let is_allowed = expression.evaluate(|needed| self.licenses.allow.contains(&needed.to_string()));
-        if is_allowed { Ok(()) } else { Err(format!("its licence {license} is not among the allowed")) }
+        is_allowed.ok_or_else(|| format!("its licence {license} is not among the allowed"))
     }
 }
 

@@ -1,4 +1,4 @@
-use std::time::Duration;
+use std::{assert_matches, time::Duration};
 
 use kafka_wire::delete_records_request::{DeleteRecordsPartition, DeleteRecordsTopic};
 
@@ -146,7 +146,7 @@ fn records_are_deleted_while_nothing_can_be_appended() {
     let topic = broker.topics.catalog.topic_named("one").unwrap().id;
     broker.append_uncommitted(topic, 0, &[7]);
     broker.fail_commit(Outcome::Definite);
-    assert!(matches!(broker.topics.dir.state(), DirState::ReadOnly(_)));
+    assert_matches!(broker.topics.dir.state(), DirState::ReadOnly(_));
     assert!(ask(&mut broker, 2, &[("one", 0, 4)]).is_parked());
     let [done] = broker.commit().try_into().unwrap();
     assert_eq!(rows(&done), [(0, 4)]);

@@ -193,7 +193,7 @@ impl Keeps {
     }
 
     fn records(self, sent: Option<&Frame>) -> Bytes {
-        let bytes = sent.map(Frame::to_bytes).unwrap_or_default();
+        let bytes = sent.map_or_default(Frame::to_bytes);
         if self.buffer { bytes } else { Bytes::copy_from_slice(&bytes) }
     }
 }

@@ -1,6 +1,6 @@
 //! Links of one member, one input at a time.
 
-use std::net::Ipv4Addr;
+use std::{assert_matches, net::Ipv4Addr};
 
 use super::{
     super::{Asked, Letter, Reply, Told, read, tests::member, write},
@@ -98,7 +98,7 @@ impl Stage {
         let (head, body) = RequestHead::decode(frame.slice(4..), Listener::Broker, 1 << 20).unwrap();
         let RequestHead { api, version, correlation, .. } = head;
         let ask = Ask { request: RequestId(1), connection, listener: Listener::Broker, api, version, correlation };
-        assert!(matches!(read(ask, body, &member(2)), Ok(Ok(Asked::Quorum { .. }))));
+        assert_matches!(read(ask, body, &member(2)), Ok(Ok(Asked::Quorum { .. })));
         let Handled::Reply(frame) = write(ask, Reply::Quorum { answer: answer(said), leader: None }) else {
             panic!("no answer")
         };
@@ -258,7 +258,7 @@ fn an_answer_that_is_none_ends_the_connection() {
             continue;
         }
         stage.turn(|links, turn| links.on_bytes(turn, connection, Bytes::from_static(bytes)));
-        assert!(matches!(stage.heard()[..], [(1, Err(Lost::Unreadable))]), "{bytes:?}");
+        assert_matches!(stage.heard()[..], [(1, Err(Lost::Unreadable))], "{bytes:?}");
     }
 }
 

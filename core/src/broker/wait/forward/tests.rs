@@ -1,5 +1,7 @@
 //! One broker that forwards, and what becomes of it.
 
+use std::assert_matches;
+
 use super::*;
 use crate::{broker::tests::TestBroker, effect::Listener, wire::Api};
 
@@ -92,7 +94,7 @@ fn what_is_no_answer_ends_the_connection() {
         known(&mut broker);
         taken(&mut broker);
         let released = told(&mut broker, answer);
-        assert!(matches!(released[..], [(_, Handled::Close(CloseReason::NoController))]), "{released:?}");
+        assert_matches!(released[..], [(_, Handled::Close(CloseReason::NoController))]);
     }
 }
 
@@ -101,7 +103,7 @@ fn nobody_waits_for_ever_or_for_nobody() {
     let mut broker = parked();
     pass(&mut broker, PATIENCE);
     let late = broker.turn_with_waits(|_, waits, turn| waits.forward.expire(turn));
-    assert!(matches!(late[..], [(_, Handled::Close(CloseReason::NoController))]));
+    assert_matches!(late[..], [(_, Handled::Close(CloseReason::NoController))]);
     let mut broker = parked();
     broker.waits.on_closed(ConnectionId(1));
     known(&mut broker);

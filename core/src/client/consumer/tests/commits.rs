@@ -1,6 +1,6 @@
 //! How far the application has come.
 
-use std::time::Duration;
+use std::{assert_matches, time::Duration};
 
 use super::{super::*, stage::*};
 
@@ -92,7 +92,7 @@ fn a_commit_that_is_not_taken_does_not_keep_partitions_for_ever() {
 fn a_commit_that_is_under_way_has_its_time_too() {
     let Stage { mut consumer, now, .. } = Stage::member(&[], &[0]);
     consumer.commit(now.monotonic, CallId(1), None);
-    assert!(matches!(consumer.next(now)[..], [(Errand::Commit, _)]));
+    assert_matches!(consumer.next(now)[..], [(Errand::Commit, _)]);
     let later = Now { monotonic: now.monotonic + Duration::from_secs(60), ..now };
     consumer.next(later);
     consumer.on_reply(later.monotonic, Errand::Commit, Ok(Reply::OffsetCommit));
@@ -180,7 +180,7 @@ fn a_commit_does_not_outlive_its_members_place() {
         stage.member_epoch += 2;
         stage.wait(INTERVAL);
         assert_eq!(committed(&stage), None);
-        assert!(matches!(stage.consumer.take_answers()[..], [(CallId(1), Err(_))]));
+        assert_matches!(stage.consumer.take_answers()[..], [(CallId(1), Err(_))]);
     }
 }
 
@@ -195,7 +195,7 @@ fn who_loses_his_place_while_he_gives_all_up_commits_nothing_until_he_asks_for_m
     stage.consumer.commit(stage.now.monotonic, CallId(1), Some(vec![PartitionOffset::of(&of(0), Position::at(1))]));
     stage.run();
     assert_eq!(committed(&stage), None);
-    assert!(matches!(stage.consumer.take_answers()[..], [(CallId(1), Err(_))]));
+    assert_matches!(stage.consumer.take_answers()[..], [(CallId(1), Err(_))]);
     assert_eq!(stage.consumer.group_metadata(), Err(ErrorCode::UnknownMemberId.into()));
     assert_eq!(stage.values(), [""; 0]);
     assert!(stage.consumer.group_metadata().is_ok());
@@ -216,7 +216,7 @@ fn a_commit_that_nobody_waits_for_stays_in_the_epoch_in_which_its_partition_was_
         _ => None,
     });
     assert_eq!((epochs.collect::<Vec<_>>(), committed(&stage)), (vec![1, 1], None));
-    assert!(matches!(stage.consumer.take_answers()[..], [(CallId(1), Err(_))]));
+    assert_matches!(stage.consumer.take_answers()[..], [(CallId(1), Err(_))]);
 }
 
 #[test]

@@ -84,7 +84,7 @@ impl Member {
     /// What it wants to be known where the group assigns by `protocol`.
     pub fn metadata(&self, protocol: Option<&str>) -> Bytes {
         let found = self.protocols.iter().find(|(name, _)| Some(&**name) == protocol);
-        found.map(|(_, metadata)| metadata.clone()).unwrap_or_default()
+        found.map_or_default(|(_, metadata)| metadata.clone())
     }
 
     /// The first of `candidates` that it likes.

@@ -1,5 +1,7 @@
 //! A classic group: one input, and who is told what.
 
+use std::assert_matches;
+
 use super::*;
 use crate::coordinator::Synced;
 use bytes::Bytes;
@@ -193,7 +195,7 @@ fn an_assignment_that_is_not_stored_is_told_to_nobody() {
     stage.store(Err(ErrorCode::UnknownServerError));
     let refused = Err(ErrorCode::UnknownServerError);
     assert_eq!(stage.synced(), [(7, refused), (8, refused)]);
-    assert!(matches!(stage.group.phase(), Phase::Preparing(_)));
+    assert_matches!(stage.group.phase(), Phase::Preparing(_));
 }
 
 #[test]

@@ -1,5 +1,7 @@
 //! Members that heartbeat in any order, whose answers are lost, and who come and go.
 
+use std::assert_matches;
+
 use super::*;
 use crate::{
     coordinator::{Refusal, TopicView},
@@ -99,7 +101,7 @@ impl Stage {
         match self.beat(index, is_lost) {
             Ok(()) => {}
             Err(refusal) => {
-                assert!(matches!(refusal.error, ErrorCode::FencedMemberEpoch | ErrorCode::UnknownMemberId));
+                assert_matches!(refusal.error, ErrorCode::FencedMemberEpoch | ErrorCode::UnknownMemberId);
                 self.expire(index);
             }
         }

@@ -1,5 +1,7 @@
 //! What a member finds on its storage: whose it is, which logs are there, and what is damaged.
 
+use std::assert_matches;
+
 use super::net::key;
 use crate::{
     config::TopicConfig,
@@ -256,7 +258,7 @@ fn a_damaged_snapshot_ends_the_member() {
         let file = disk.names().into_iter().find(|name| name.ends_with(".checkpoint")).expect("a snapshot");
         disk.damage(&file, |bytes| *bytes.last_mut().unwrap() ^= 1);
     });
-    assert!(matches!(&told[..], [Told::Fatal(why)] if why.contains("damaged")), "{told:?}");
+    assert_matches!(&told[..], [Told::Fatal(why)] if why.contains("damaged"));
 }
 
 #[test]
@@ -273,6 +275,6 @@ fn a_log_that_cannot_be_read_for_seconds_ends_the_member() {
         let Some(Input::Loaded { io, .. }) = world.perform() else { panic!("nothing is loaded") };
         log.on_loaded(&mut world.turn(), dir, io, None);
     }
-    assert!(matches!(&log.take_told()[..], [Told::Fatal(why)] if why.contains("cannot be read")));
+    assert_matches!(&log.take_told()[..], [Told::Fatal(why)] if why.contains("cannot be read"));
     assert_eq!(world.now.monotonic.since(began).as_secs(), 4);
 }

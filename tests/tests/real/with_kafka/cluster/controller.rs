@@ -26,7 +26,7 @@ fn ask(address: SocketAddr, frame: &[u8]) -> Result<bytes::Bytes, String> {
 }
 
 fn told(error: i16) -> Result<(), String> {
-    if error == 0 { Ok(()) } else { Err(format!("error {error}")) }
+    (error == 0).ok_or_else(|| format!("error {error}"))
 }
 
 /// Who has which partition.

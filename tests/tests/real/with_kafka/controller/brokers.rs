@@ -88,7 +88,7 @@ impl History {
         });
         let Heartbeat { broker, epoch, metadata_offset, wants_fence, wants_shutdown, .. } = heartbeat;
         let offline = words(&heartbeat.offline_directories);
-        let cordoned = heartbeat.cordoned_directories.as_deref().map(words).unwrap_or_default();
+        let cordoned = heartbeat.cordoned_directories.as_deref().map_or_default(words);
         let request =
             format!("heartbeat {broker} {epoch} {metadata_offset} {wants_fence} {wants_shutdown} {offline} {cordoned}");
         self.note(request, decision);

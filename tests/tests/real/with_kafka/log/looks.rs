@@ -98,8 +98,8 @@ impl History {
     pub fn see_files(&mut self, indexes: &[&str]) {
         let files = self.ours.broker.files();
         let segments = files.iter().filter_map(|(name, log)| {
-            let base: i64 = name.strip_prefix(&format!("{TOPIC}-0/"))?.strip_suffix(".log")?.parse().ok()?;
-            let index = |kind: &&str| files.get(&*name.replace(".log", kind)).map(hex::encode).unwrap_or_default();
+            let base: i64 = name.strip_circumfix(&format!("{TOPIC}-0/"), ".log")?.parse().ok()?;
+            let index = |kind: &&str| files.get(&*name.replace(".log", kind)).map_or_default(hex::encode);
             Some(format!("{base}:{}:{}", log.len(), indexes.iter().map(index).collect::<Vec<_>>().join(":")))
         });
         self.note(&format!("files {}", indexes.join(" ")), segments.collect::<Vec<_>>().join(" "));

@@ -1,6 +1,6 @@
 //! Transactions that are open, and groups that are stable, while their coordinators change.
 
-use std::net::SocketAddr;
+use std::{assert_matches, net::SocketAddr};
 
 use ottla_core::{
     client::{
@@ -50,7 +50,7 @@ impl Clients {
             assert_eq!(producer.ask(Question::BeginTransaction), Ok(Reply::Transaction));
             let new = NewRecords { records: (0..3).map(record).collect(), ..NewRecords::default() };
             let told = producer.ask(Question::Produce(new));
-            assert!(matches!(&told, Ok(Reply::Produce(kept)) if kept.iter().all(Result::is_ok)), "{what}: {told:?}");
+            assert_matches!(&told, Ok(Reply::Produce(kept)) if kept.iter().all(Result::is_ok), "{what}");
             self.open.extend((0..3).map(value));
         }
     }

@@ -97,7 +97,7 @@ impl History {
         let initializing = Initializing { request: REQUEST, timeout_ms, expected };
         let given =
             self.coordinator.init_producer_id(self.now, &ID.into(), initializing, &mut after(&mut self.producer_id));
-        let expected = expected.map(|(id, epoch)| format!(" {id} {epoch}")).unwrap_or_default();
+        let expected = expected.map_or_default(|(id, epoch)| format!(" {id} {epoch}"));
         self.give(format!("init {timeout_ms}{expected}"), given)
     }
 
