@@ -80,10 +80,8 @@ mod tests {
         let [java, maven, _, go] = OF_PEERS else { panic!("one more language, and its file") };
         for (language, file, behind) in [
             (&NODE, "web/package.json", "\"node\":"),
-            (java, "tests/fixtures/kafka/pom.xml", "<requireJavaVersion>"),
-            (java, "tests/fixtures/kafkas-tests/pom.xml", "<requireJavaVersion>"),
-            (maven, "tests/fixtures/kafka/pom.xml", "<requireMavenVersion>"),
-            (maven, "tests/fixtures/kafkas-tests/pom.xml", "<requireMavenVersion>"),
+            (java, "tests/fixtures/pom.xml", "<requireJavaVersion>"),
+            (maven, "tests/fixtures/pom.xml", "<requireMavenVersion>"),
             (go, "tests/tests/real/with_franz_go/go.mod", "\ngo "),
         ] {
             let text = std::fs::read_to_string(run::root().join(file)).unwrap();
