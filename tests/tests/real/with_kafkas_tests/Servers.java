@@ -15,6 +15,7 @@ import org.apache.kafka.metadata.BrokerState;
 import org.apache.kafka.metadata.bootstrap.BootstrapMetadata;
 import org.apache.kafka.raft.LogOffsetMetadata;
 import org.apache.kafka.raft.RaftLog;
+import org.apache.kafka.test.TestUtils;
 
 /**
  * Kafka's tests start a `BrokerServer` and a `ControllerServer` in their own JVM. Here these start a `Node` instead, and of their
@@ -117,6 +118,15 @@ class Servers {
         if (updates.isEmpty()) return;
         try (var admin = Admin.create(Map.of("bootstrap.servers", "localhost:" + broker.port()))) {
             admin.updateFeatures(updates, new UpdateFeaturesOptions()).all().get();
+            // That was the controller's answer. A test's first request must not find the broker behind it.
+            TestUtils.waitForCondition(() -> hasLevels(admin, broker, updates), "the broker to learn of " + updates);
         }
+    }
+
+    private static boolean hasLevels(Admin admin, Node broker, Map<String, FeatureUpdate> levels) throws Exception {
+        var has = admin.describeFeatures(new DescribeFeaturesOptions().nodeId(broker.id)).featureMetadata().get().finalizedFeatures();
+        var none = new FinalizedVersionRange((short) 0, (short) 0);
+        return levels.keySet().stream()
+            .allMatch(name -> has.getOrDefault(name, none).maxVersionLevel() == levels.get(name).maxVersionLevel());
     }
 }
