@@ -35,11 +35,13 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
     await tab.click('.metric summary');
     expect(await violations(tab)).toEqual([]);
     await tab.screenshot('metrics');
+    await tab.driver.resize(320, 800);
+    expect(await cutOff(tab, '.none')).toEqual([]);
     await tab.driver.resize(360, 800);
     await tab.choose('#language', 'zh-Hans');
     await tab.has('.metric .quiet-words', '每秒');
     expect(await violations(tab)).toEqual([]);
-    expect(await cutOff(tab, '.metric table')).toEqual([]);
+    expect(await cutOff(tab, '.none')).toEqual([]);
     await tab.screenshot('metrics-zh-Hans-360');
     await tab.look('clearInterval(globalThis.writing)');
   });

@@ -42,6 +42,18 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
     await tab.screenshot('transactions-late');
   });
 
+  // The flows below take a phone in Chinese, whose words are shorter.
+  test('the button for a second producer fits a phone in English', async () => {
+    await tab.look(`await (await ottla.ready).createTopic({ name: 'narrow', partitions: 1 })`);
+    await tab.driver.resize(320, 900);
+    await tab.show('transactions');
+    await tab.choose('#topic', 'narrow');
+    await tab.click('#start-producer');
+    await tab.has('#start-producer', 'with the same id');
+    expect(await cutOff(tab, '.none')).toEqual([]);
+    await tab.screenshot('transactions-en-320');
+  });
+
   for (const [language, width, words] of plainOnlyIn('zh-Hans', [
     ['en', 1280, { topic: 'payments', ready: 'ready', open: 'in a transaction', fenced: 'zombie', not: 'not seen' }],
     ['zh-Hans', 360, { topic: 'refunds', ready: '就绪', open: '事务进行中', fenced: '僵尸', not: '看不到' }],

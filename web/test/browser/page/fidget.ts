@@ -81,6 +81,9 @@ function* flaws(root: ShadowRoot): Generator<string> {
     if (leaked.test(innerText)) yield `it says '${leaked.exec(innerText)![0]}'`;
   for (const element of root.querySelectorAll('[id]'))
     if (root.getElementById(element.id) !== element) yield `#${element.id} is there twice`;
+  for (const button of root.querySelectorAll('button'))
+    if (button.scrollWidth > button.clientWidth + 1 && getComputedStyle(button).overflowX === 'visible')
+      yield `${nameOf(button)} has no room for its words`;
   const { scrollWidth, clientWidth } = document.documentElement;
   if (scrollWidth > clientWidth) {
     const isCut = (inner: Element | null): boolean =>

@@ -67,24 +67,26 @@ export class MetricLines extends Part {
       </p>
       <details>
         <summary>${text('metrics.table', { minutes: MINUTES })}</summary>
-        <table>
-          <thead>
-            <tr>
-              <th scope="col">${text('metrics.time')}</th>
-              ${brokers.map(broker => html`<th scope="col">${text('metrics.broker', { broker })}</th>`)}
-            </tr>
-          </thead>
-          <tbody>
-            ${samples.map((sample, row) =>
-              (samples.length - 1 - row) % ROW_EVERY === 0
-                ? html`<tr>
-                    <th scope="row">${clock(sample.at).slice(0, -4)}</th>
-                    ${brokers.map((_, of) => html`<td>${shown(measure, values[row]![of])}</td>`)}
-                  </tr>`
-                : nothing,
-            )}
-          </tbody>
-        </table>
+        <div class="scroll" tabindex="0" role="group" aria-labelledby="metric-${measure.id}">
+          <table>
+            <thead>
+              <tr>
+                <th scope="col">${text('metrics.time')}</th>
+                ${brokers.map(broker => html`<th scope="col">${text('metrics.broker', { broker })}</th>`)}
+              </tr>
+            </thead>
+            <tbody>
+              ${samples.map((sample, row) =>
+                (samples.length - 1 - row) % ROW_EVERY === 0
+                  ? html`<tr>
+                      <th scope="row">${clock(sample.at).slice(0, -4)}</th>
+                      ${brokers.map((_, of) => html`<td>${shown(measure, values[row]![of])}</td>`)}
+                    </tr>`
+                  : nothing,
+              )}
+            </tbody>
+          </table>
+        </div>
       </details>
     </section>`;
   }
