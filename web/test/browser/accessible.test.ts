@@ -72,6 +72,20 @@ describe('at 320 px', () => {
         }
       }
     });
+
+  test('a button that has room only on a desk is told of there, too', async () => {
+    await tab.driver.resize(1280, 900);
+    await tab.look(`
+      const button = Object.assign(document.createElement('button'), { id: 'long', textContent: 'w'.repeat(40) });
+      root.querySelector('.screen .card').append(button);`);
+    const found = await violations(tab);
+    await tab.look(`root.getElementById('long').remove()`);
+    expect(found).toEqual([
+      'reflow: #long has no room for its words',
+      expect.stringMatching(/^reflow: #long is wider than the window/),
+    ]);
+    expect(await tab.look('return innerWidth')).toBe(1280);
+  });
 });
 
 test('the focus is seen on everything the Tab key reaches', async () => {

@@ -8,7 +8,7 @@ import { lessonEn } from '../../src/internal/locale/lesson/en.js';
 import { lessonZhHans } from '../../src/internal/locale/lesson/zh-Hans.js';
 import type { Message } from '../../src/internal/locale.js';
 import { writeLink } from '../../src/internal/link.js';
-import { violations } from './drive/axe.js';
+import { violations, withoutRoom } from './drive/axe.js';
 import { PAGE } from './drive/built.js';
 import { startChromium } from './drive/chromium.js';
 import { plainOnlyIn } from './drive/effort.js';
@@ -65,6 +65,10 @@ describe.each(LESSONS.map((lesson, index) => ({ lesson, number: index + 1 })))(
   '$number $lesson.id',
   ({ lesson, number }) => {
     const language = LANGUAGES[number % 2]!;
+    const speak = async (language: (typeof LANGUAGES)[number]) => {
+      await tab.choose('#language', language);
+      await tab.has('.steps', words(lesson, '1', language));
+    };
 
     test(`is taken by its buttons: ${language}`, async () => {
       const { before, answers, right } = lesson.question;
@@ -85,6 +89,9 @@ describe.each(LESSONS.map((lesson, index) => ({ lesson, number: index + 1 })))(
       expect(await mainButtons()).toBe(1);
       expect(await violations(tab)).toEqual([]);
       await tab.screenshot(`lesson-${number}-${language}`);
+      await speak(LANGUAGES[(number + 1) % 2]!);
+      expect(await withoutRoom(tab)).toEqual([]);
+      await speak(language);
 
       await tab.click('.lesson-end a:last-child');
       await tab.has('#digest', digestOf(lesson));

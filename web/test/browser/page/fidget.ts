@@ -1,6 +1,7 @@
 /** A visitor who uses whatever control is to be seen, and waits for nothing: what a test's code in the page calls, as its own text. */
 
 import type { Dice } from './dice.js';
+import * as judge from './flaws.js';
 import { together } from './together.js';
 
 export interface Visit {
@@ -9,7 +10,10 @@ export interface Visit {
   diary: string[];
 }
 
-export const FIDGET = together(fidget, controls, use, flaws, nameOf);
+// A name that is imported would be another in the functions' text.
+const { flaws, spills, nameOf } = judge;
+
+export const FIDGET = together(fidget, controls, use, flaws, spills, nameOf);
 
 async function fidget(root: ShadowRoot, pick: Dice, steps: number): Promise<Visit> {
   const [problems, diary] = [new Set<string>(), [] as string[]];
@@ -71,32 +75,4 @@ function use(control: HTMLElement, pick: Dice): string {
   for (const name of ['input', 'change']) field.dispatchEvent(new Event(name, { bubbles: true }));
   if (pick(true, false)) field.form?.querySelector<HTMLElement>('button:not([type=button])')?.click();
   return value;
-}
-
-/** What is wrong with a page whatever it shows. */
-function* flaws(root: ShadowRoot): Generator<string> {
-  const leaked =
-    /.{0,40}(\bundefined\b|\bNaN\b|\[object |Invalid Date|native code|panicked|invalid type|is none of).{0,40}/;
-  for (const { innerText } of root.querySelectorAll<HTMLElement>('main, dialog[open]'))
-    if (leaked.test(innerText)) yield `it says '${leaked.exec(innerText)![0]}'`;
-  for (const element of root.querySelectorAll('[id]'))
-    if (root.getElementById(element.id) !== element) yield `#${element.id} is there twice`;
-  for (const button of root.querySelectorAll('button'))
-    if (button.scrollWidth > button.clientWidth + 1 && getComputedStyle(button).overflowX === 'visible')
-      yield `${nameOf(button)} has no room for its words`;
-  const { scrollWidth, clientWidth } = document.documentElement;
-  if (scrollWidth > clientWidth) {
-    const isCut = (inner: Element | null): boolean =>
-      inner !== null && (getComputedStyle(inner).overflowX !== 'visible' || isCut(inner.parentElement));
-    const widest = [...root.querySelectorAll('*')].findLast(
-      part => part.getBoundingClientRect().left + scrollX + part.scrollWidth >= scrollWidth - 2 && !isCut(part),
-    );
-    yield `${widest && nameOf(widest)} is wider than the window at ${location.hash.slice(0, 14)}`;
-  }
-}
-
-function nameOf({ localName, id, classList, textContent }: Element): string {
-  return id
-    ? `#${id}`
-    : `${[localName, ...classList].join('.')} '${textContent.replace(/\s+/g, ' ').trim().slice(0, 20)}'`;
 }
