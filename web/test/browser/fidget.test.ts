@@ -15,7 +15,7 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
 
     oneTab(PAGE, startBrowser, async (opened, { origin }) => {
       tab = opened;
-      await tab.driver.resize(seed % 2 ? 1280 : 360, 900);
+      await tab.driver.resize(seed % 2 ? 1280 : 320, 900);
       await tab.open(`${origin}/`);
     });
 
