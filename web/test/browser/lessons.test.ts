@@ -8,12 +8,12 @@ import { lessonEn } from '../../src/internal/locale/lesson/en.js';
 import { lessonZhHans } from '../../src/internal/locale/lesson/zh-Hans.js';
 import type { Message } from '../../src/internal/locale.js';
 import { writeLink } from '../../src/internal/link.js';
-import { violations, withoutRoom } from './drive/axe.js';
+import { violations } from './drive/axe.js';
 import { PAGE } from './drive/built.js';
 import { startChromium } from './drive/chromium.js';
 import { plainOnlyIn } from './drive/effort.js';
 import { openWithWork, THREE_BROKERS } from './drive/lab.js';
-import { cutOff, smallTargets, unseenFocus } from './drive/legible.js';
+import { cutOff, smallTargets, unseenFocus, withoutRoom } from './drive/legible.js';
 import { eachTab, type Site } from './drive/site.js';
 import type { Tab } from './drive/tab.js';
 

@@ -1,6 +1,10 @@
 /** What nobody may miss who sees, points or moves about otherwise than its makers: measured in the page. */
 
+import { SPILLS } from '../page/flaws.js';
 import type { Tab } from './tab.js';
+
+/** In CSS pixels (WCAG 1.4.10). */
+const NARROWEST = 320;
 
 /** Everything that is cut off at the window's right edge, but for what scrolls on its own. `inside`: selectors of that. */
 export function cutOff(tab: Tab, inside: string): Promise<string[]> {
@@ -12,6 +16,26 @@ export function cutOff(tab: Tab, inside: string): Promise<string[]> {
       .map(e => e.tagName + '.' + e.className + ' ' + e.textContent.slice(0, 40));
     return document.documentElement.scrollWidth > innerWidth ? ['the page', ...over] : over;`,
     inside,
+  );
+}
+
+/** What would have no room in the narrowest window, whichever the test has. It gets its own back, scrolled as it was. */
+export async function withoutRoom(tab: Tab): Promise<string[]> {
+  const [width, height, top] = await tab.look<[number, number, number]>('return [innerWidth, innerHeight, scrollY]');
+  await resize(tab, NARROWEST, height);
+  const found = await tab.look<string[]>(`return [...${SPILLS}(root ?? document)]`);
+  await resize(tab, width, height);
+  await tab.look('scrollTo({ top: of, behavior: "instant" })', top);
+  return found.map(spill => `reflow: ${spill}`);
+}
+
+/** Drawings follow their room in the frame after it has changed. */
+async function resize(tab: Tab, width: number, height: number): Promise<void> {
+  await tab.driver.resize(width, height);
+  await tab.until(
+    `a window of ${width} px`,
+    'for (const _ of document.hidden ? [] : [1, 2]) await new Promise(requestAnimationFrame); return innerWidth === of;',
+    width,
   );
 }
 
