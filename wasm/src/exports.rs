@@ -1,6 +1,6 @@
 //! Between the exports and what they stand for.
 
-use std::{future::poll_fn, pin::Pin, rc::Rc};
+use std::pin::Pin;
 
 use js_sys::{Promise, Uint8Array};
 use ottla_core::effect::{Outcome, StorageError, StorageErrorKind};
@@ -12,15 +12,11 @@ use web_sys::MessagePort;
 
 use crate::{
     broker::OnRecovery,
-    channel::Wire,
     cluster::{Cluster, Listener, Told},
     idb::Piece,
     storage::PageStorage,
     together,
 };
-
-/// Bytes that were sent and that the broker has not read: with more, the connection is closed.
-const UNREAD_BYTES_MAX: u64 = 64 * 1024 * 1024;
 
 #[wasm_bindgen]
 extern "C" {
@@ -111,15 +107,4 @@ impl Cluster {
         together::all_ok(self.storages().await?.into_iter().zip(1..).map(snapshot)).await?;
         Ok(JsValue::UNDEFINED)
     }
-}
-
-pub(crate) fn send(wire: &Wire, bytes: Vec<u8>) {
-    wire.write(bytes.into());
-    if wire.unread_bytes() > UNREAD_BYTES_MAX {
-        wire.close();
-    }
-}
-
-pub(crate) async fn read(wire: &Rc<Wire>) -> JsValue {
-    poll_fn(|context| wire.poll_read_array(context)).await.into()
 }

@@ -11,6 +11,7 @@ pub mod client;
 mod clients;
 pub mod clock;
 pub mod cluster;
+mod connection;
 mod convert;
 mod events;
 mod exports;
@@ -32,9 +33,9 @@ use wasm_bindgen::prelude::*;
 use web_sys::{AbortSignal, MessagePort};
 
 use broker::Broker;
-use channel::Wire;
 use clients::{LiveConsumer, LiveProducer};
 use cluster::{Cluster, Listener, start_apart};
+use connection::LiveConnection;
 use exports::{FileSink, JsListener, promise};
 use transfer::Import;
 
@@ -196,7 +197,7 @@ impl LiveCluster {
     /// Gives a `LiveConnection`.
     pub fn connect(&self, broker: JsValue) -> Promise {
         let cluster = self.0.clone();
-        promise(async move { Ok(LiveConnection(Rc::new(cluster.connect(from_js(broker)?).await?)).into()) })
+        promise(async move { Ok(LiveConnection::new(cluster.connect(from_js(broker)?).await?).into()) })
     }
 
     #[wasm_bindgen(js_name = killBroker)]
@@ -252,27 +253,6 @@ impl LiveCluster {
     /// The end, mid-air.
     pub fn kill(&self) {
         self.0.kill();
-    }
-}
-
-/// Raw bytes to and from a broker.
-#[wasm_bindgen]
-pub struct LiveConnection(Rc<Wire>);
-
-#[wasm_bindgen]
-impl LiveConnection {
-    pub fn send(&self, bytes: Vec<u8>) {
-        exports::send(&self.0, bytes);
-    }
-
-    /// The next bytes, `undefined` once the connection is closed. One read at a time.
-    pub fn read(&self) -> Promise {
-        let wire = Rc::clone(&self.0);
-        promise(async move { Ok(exports::read(&wire).await) })
-    }
-
-    pub fn close(&self) {
-        self.0.close();
     }
 }
 

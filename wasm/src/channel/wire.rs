@@ -1,6 +1,7 @@
 //! Both ways of one connection, seen from one end.
 
 use std::{
+    borrow::Cow,
     cell::{Cell, RefCell},
     collections::VecDeque,
     rc::Rc,
@@ -101,19 +102,13 @@ impl Wire {
     /// The same for whoever is outside this instance: as many parts as there are, in one piece.
     pub fn poll_read_array(&self, context: &Context<'_>) -> Poll<Option<Uint8Array>> {
         let Some(first) = ready!(self.poll_read(context)) else { return Poll::Ready(None) };
-        let (mut len, mut parts) = (first.len(), vec![first]);
-        while len < ARRAY_BYTES
+        let mut all = Cow::from(&first[..]);
+        while all.len() < ARRAY_BYTES
             && let Poll::Ready(Some(part)) = self.poll_read(context)
         {
-            len += part.len();
-            parts.push(part);
+            all.to_mut().extend_from_slice(&part);
         }
-        let (array, mut at) = (Uint8Array::new_with_length(len as u32), 0);
-        for part in parts {
-            array.subarray(at, at + part.len() as u32).copy_from(&part);
-            at += part.len() as u32;
-        }
-        Poll::Ready(Some(array))
+        Poll::Ready(Some(Uint8Array::from(&*all)))
     }
 
     /// Wakes at the next byte, close, or change at the other end.

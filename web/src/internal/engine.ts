@@ -17,17 +17,21 @@ import { trustedScript } from './trusted.js';
 /** A Worker that has not said hello by then is not waited for. */
 const HELLO_MS = 10_000;
 
-interface Waiting {
-  resolve(value: unknown): void;
-  reject(why: OttlaError): void;
+/** What a call tells before it ends. */
+interface Meanwhile {
   onProgress?: ((done: number, total: number) => void) | undefined;
+  onBytes?: (bytes: Uint8Array) => void;
 }
 
-interface Listening {
+interface Waiting extends Meanwhile {
+  resolve(value: unknown): void;
+  reject(why: OttlaError): void;
+}
+
+interface Listening extends Meanwhile {
   /** What of the arguments goes over and is here no more. */
   transfer?: Transferable[];
   signal?: AbortSignal | undefined;
-  onProgress?: ((done: number, total: number) => void) | undefined;
 }
 
 export class Engine {
@@ -117,11 +121,11 @@ export class Engine {
     if (!this.#hasEnded) this.#send({ send: connection, bytes: own }, [own.buffer]);
   }
 
-  call(call: CallName, args: unknown[], { transfer, signal, onProgress }: Listening = {}): Promise<unknown> {
+  call(call: CallName, args: unknown[], { transfer, signal, ...meanwhile }: Listening = {}): Promise<unknown> {
     if (this.#hasEnded) return Promise.reject(new OttlaError('closed', 'the cluster has ended'));
     if (signal?.aborted) return Promise.reject(new OttlaError('aborted'));
     const id = this.#next++;
-    const answered = new Promise((resolve, reject) => this.#waiting.set(id, { resolve, reject, onProgress }));
+    const answered = new Promise((resolve, reject) => this.#waiting.set(id, { resolve, reject, ...meanwhile }));
     try {
       this.#send({ id, call, args }, transfer);
     } catch (why) {
@@ -193,6 +197,10 @@ export class Engine {
     }
     const waiting = this.#waiting.get(message.id);
     if (!waiting) return;
+    if ('bytes' in message) {
+      waiting.onBytes?.(message.bytes);
+      return;
+    }
     if ('done' in message) {
       waiting.onProgress?.(message.done, message.total);
       return;

@@ -112,7 +112,9 @@ export interface NativeConsumer {
 
 export interface NativeConnection {
   send(bytes: Uint8Array): void;
-  read(): Promise<Uint8Array | undefined>;
+  /** Until it is closed. */
+  listen(onBytes: (bytes: Uint8Array<ArrayBuffer>) => void): Promise<void>;
+  makeRoom(bytes: number): void;
   close(): void;
 }
 

@@ -33,7 +33,8 @@ const CALLS = [
   'trouble',
   'trace',
   'connect',
-  'read',
+  'listen',
+  'makeRoom',
   'closeConnection',
   'openClient',
   'askClient',
@@ -91,6 +92,8 @@ export type FromEngine =
   | { id: number; value: unknown }
   | { id: number; refused: Refused }
   | { id: number; done: number; total: number }
+  /** Of a connection that the call listens to. */
+  | { id: number; bytes: Uint8Array }
   /** Start another Worker, known by that number from now on, with the same module. */
   | { launch: number }
   | { terminate: number }
@@ -128,7 +131,7 @@ export function toEngine(message: unknown): ToEngine | undefined {
 export function fromEngine(message: unknown): FromEngine | undefined {
   if (!isObject(message)) return undefined;
   if (message['hello'] === true) return { hello: true };
-  const { id, done, total, refused, ended, launch, terminate } = message;
+  const { id, bytes, done, total, refused, ended, launch, terminate } = message;
   if (typeof launch === 'number') return { launch };
   if (typeof terminate === 'number') return { terminate };
   if (isObject(ended) && isReason(ended['reason'])) {
@@ -136,6 +139,7 @@ export function fromEngine(message: unknown): FromEngine | undefined {
     return { ended: { reason: ended['reason'], ...(typeof words === 'string' ? { message: words } : {}) } };
   }
   if (typeof id !== 'number') return undefined;
+  if (bytes instanceof Uint8Array) return { id, bytes };
   if (isObject(refused)) return { id, refused: refusedOf(refused) };
   if (typeof done === 'number' && typeof total === 'number') return { id, done, total };
   return 'value' in message ? { id, value: message['value'] } : undefined;

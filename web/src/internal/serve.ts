@@ -12,7 +12,7 @@ import { timeOrigin } from './time-origin.js';
 
 /** `native`: what is loaded already. */
 export function serve(port: Port, native?: Native): void {
-  const serving = new Serving(message => port.postMessage(message), native);
+  const serving = new Serving((message, transfer) => port.postMessage(message, transfer), native);
   port.addEventListener('message', ({ data }) => {
     const message = toEngine(data);
     if (!message) return;
@@ -37,7 +37,8 @@ type OwnCallName =
   | 'import'
   | 'openBroker'
   | 'askBroker'
-  | 'read'
+  | 'listen'
+  | 'makeRoom'
   | 'closeConnection';
 
 const ENDED = { code: 'closed', retriable: false, detail: 'the cluster has ended' };
@@ -57,7 +58,7 @@ class Serving {
   readonly workers: BrokerWorkers;
 
   constructor(
-    private readonly tell: (message: FromEngine) => void,
+    private readonly tell: (message: FromEngine, transfer?: Transferable[]) => void,
     public native: Native | undefined,
   ) {
     this.workers = new BrokerWorkers(tell);
@@ -124,8 +125,10 @@ class Serving {
         return undefined;
       case 'askBroker':
         return dated(await loaded(this.#broker).ask(args[0]));
-      case 'read':
-        return this.#read(args[0] as number);
+      case 'listen':
+        return this.#listen(id, args[0] as number, args[1] as number);
+      case 'makeRoom':
+        return this.#connections.get(args[0] as number)?.makeRoom(args[1] as number);
       case 'closeConnection':
         return this.#close(args[0] as number);
       case 'openClient':
@@ -226,11 +229,12 @@ class Serving {
     return number;
   }
 
-  /** Nothing: the broker has closed it, and nobody else need. */
-  async #read(connection: number): Promise<Uint8Array | undefined> {
-    const bytes = await this.#connections.get(connection)?.read();
-    if (!bytes) this.#close(connection);
-    return bytes;
+  /** Until either end has closed it, after which nobody else need. */
+  async #listen(id: number, number: number, room: number): Promise<void> {
+    const connection = this.#connections.get(number);
+    connection?.makeRoom(room);
+    await connection?.listen(bytes => this.tell({ id, bytes }, [bytes.buffer]));
+    this.#close(number);
   }
 
   #close(connection: number): void {

@@ -171,6 +171,46 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
     expect(found).toEqual(['aborted', [0, 0, 0, 7, 0, 0]]);
   });
 
+  // P3.
+  test('a broker waits for a connection that is not read, and then it brings every answer in order', async () => {
+    const [requests, valueBytes] = [24, 900_000];
+    const found = await inPage<{ waiting: number; answered: number[] }>(`
+      const cluster = await Cluster.start({ storage: 'memory', brokers: 1 });
+      await cluster.createTopic({ name: 't' });
+      await cluster.produce({ topic: 't', partition: 0, records: [{ value: new Uint8Array(${valueBytes}) }] });
+      const connection = await cluster.connect();
+      let { next } = await cluster.trace(1, 0n);
+      const int = value => [value >> 24, value >> 16, value >> 8, value];
+      for (let correlation = 0; correlation < ${requests}; correlation++) {
+        // Fetch v4 of t-0 from its beginning, without a client id and without waiting.
+        const head = [0, 1, 0, 4, ...int(correlation), 255, 255, ...[-1, 0, 1, 1e6].flatMap(int), 0];
+        const request = [...head, ...int(1), 0, 1, 116, ...[1, 0, 0, 0, 1e6].flatMap(int)];
+        connection.send(Uint8Array.from([...int(request.length), ...request]));
+        // The broker has had its turns by the time that this is answered.
+        await cluster.topics();
+      }
+      const { events } = await cluster.trace(1, next);
+      const waiting = ${requests} - events.filter(event => event.name === 'RequestReceived' && event.api_key === 1).length;
+      const answered = [];
+      let unread = new Uint8Array();
+      for await (const bytes of connection) {
+        unread = new Uint8Array(await new Blob([unread, bytes]).arrayBuffer());
+        const at = place => new DataView(unread.buffer, unread.byteOffset).getInt32(place);
+        while (unread.length >= 4 && unread.length >= 4 + at(0)) {
+          if (at(0) > ${valueBytes}) answered.push(at(4));
+          unread = unread.subarray(4 + at(0));
+        }
+        if (answered.length === ${requests}) break;
+      }
+      await cluster.stop();
+      return { waiting, answered };
+    `);
+    // About 2 MiB are in the page, and 4 wait for it.
+    expect(found.waiting).toBeGreaterThanOrEqual(requests - 8);
+    expect(found.waiting).toBeLessThan(requests);
+    expect(found.answered).toEqual(Array.from({ length: requests }, (_, correlation) => correlation));
+  });
+
   test('a cluster is exported, deleted and imported with the same bytes', async () => {
     const found = await inPage(`
       for (const name of ['moved', 'spoilt']) await Cluster.delete(name);

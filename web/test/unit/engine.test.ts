@@ -1,23 +1,10 @@
 /** What the near end of an engine does with the other Workers that the engine asks for. */
 
-import { runInNewContext } from 'node:vm';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { BrokerWorkers } from '../../src/internal/broker-workers.js';
-import { RawConnection } from '../../src/internal/connection.js';
 import { Engine } from '../../src/internal/engine.js';
-import { fromEngine, toEngine, type FromEngine, type Port, type ToEngine } from '../../src/internal/protocol.js';
-
-/** A port whose other end is the test. */
-function port() {
-  const sent: ToEngine[] = [];
-  const listeners: ((event: MessageEvent) => void)[] = [];
-  const near: Port = {
-    postMessage: message => void sent.push(message as ToEngine),
-    addEventListener: (_, listener) => void listeners.push(listener),
-  };
-  const say = (data: FromEngine) => listeners.forEach(listener => listener({ data } as MessageEvent));
-  return { near, sent, say };
-}
+import { fromEngine, toEngine, type FromEngine } from '../../src/internal/protocol.js';
+import { port } from './port.js';
 
 test('an engine beside its page is told that there is no Worker for it', async () => {
   const { near, sent, say } = port();
@@ -90,17 +77,4 @@ test('of a view only what it shows goes to a connection', () => {
   new Engine(near, () => {}).write(5, Buffer.from(all.buffer, 1, 2));
   expect(sent.map(toEngine)).toEqual([{ send: 5, bytes: Uint8Array.of(2, 3) }]);
   expect((sent[0] as { bytes: Uint8Array }).bytes.buffer.byteLength).toBe(2);
-});
-
-test.each([5, 'five', new Uint16Array(2), undefined])('a connection refuses %j, which is no bytes', given => {
-  const { near, sent } = port();
-  const connection = new RawConnection(new Engine(near, () => {}), 5);
-  expect(() => connection.send(given as unknown as Uint8Array)).toThrow('a connection takes a Uint8Array');
-  expect(sent).toEqual([]);
-});
-
-test('a connection takes bytes that were made in another frame', () => {
-  const { near, sent } = port();
-  new RawConnection(new Engine(near, () => {}), 5).send(runInNewContext('Uint8Array.of(7)') as Uint8Array);
-  expect(sent).toEqual([{ send: 5, bytes: Uint8Array.of(7) }]);
 });
