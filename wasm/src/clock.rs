@@ -1,7 +1,13 @@
 //! The page's clocks and timers.
 
-use std::{cell::Cell, rc::Rc, time::Duration};
+use std::{
+    cell::{Cell, RefCell},
+    future::poll_fn,
+    rc::Rc,
+    time::Duration,
+};
 
+use futures::FutureExt;
 use gloo_timers::future::{TimeoutFuture, sleep};
 use ottla_core::{
     host::Clock,
@@ -20,6 +26,28 @@ const PARTS: u32 = 10;
 pub async fn patience(time: Duration) {
     for _ in 0..PARTS {
         sleep(time / PARTS).await;
+    }
+}
+
+/// `patience` for many waits, one after the other, which as a rule are over at once. They share a timer, which is dear to set and
+/// to clear: each goes on with the one that was left to it, and so may last a part longer.
+#[derive(Debug)]
+pub struct Patience {
+    time: Duration,
+    left: RefCell<Option<TimeoutFuture>>,
+}
+
+impl Patience {
+    pub fn new(time: Duration) -> Self {
+        Self { time, left: RefCell::default() }
+    }
+
+    pub async fn run_out(&self) {
+        for _ in 0..=PARTS {
+            let part = || sleep(self.time / PARTS);
+            poll_fn(|context| self.left.borrow_mut().get_or_insert_with(part).poll_unpin(context)).await;
+            self.left.take();
+        }
     }
 }
 

@@ -33,12 +33,12 @@ use wasm_bindgen_futures::spawn_local;
 use web_sys::DomException;
 
 use self::{directory::Directory, open::Database};
-use crate::together;
+use crate::{clock::Patience, together};
 
 pub use self::{rest::REST, snapshot::Piece};
 
 /// Bytes of one record at most.
-const CHUNK_BYTES_MAX: u64 = 60 << 10;
+const CHUNK_BYTES_MAX: usize = 60 << 10;
 const NAMES: &str = "names";
 const CHUNKS: &str = "chunks";
 
@@ -67,6 +67,8 @@ struct Inner {
     room: Cell<u64>,
     /// The last commit that failed did so for that, and not for the browser.
     was_filled: Cell<bool>,
+    /// With the commit that is under way.
+    patience: Patience,
     /// Ends when the last commit that was called has ended.
     last: RefCell<Shared<oneshot::Receiver<()>>>,
 }
@@ -126,6 +128,7 @@ impl IdbStorage {
             slowness: Cell::default(),
             room: Cell::new(u64::MAX),
             was_filled: Cell::default(),
+            patience: Patience::new(commit::PATIENCE),
             last,
         })))
     }

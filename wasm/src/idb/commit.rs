@@ -16,10 +16,9 @@ use super::{
     load::{chunk_key, range_of},
     storage_error,
 };
-use crate::clock::patience;
 
 /// A transaction that has not ended by then is not waited for: nobody knows what will become of it.
-const PATIENCE: Duration = Duration::from_secs(30);
+pub(super) const PATIENCE: Duration = Duration::from_secs(30);
 
 impl Inner {
     pub(super) async fn commit(&self, ops: &[WriteOp], sync: bool) -> Result<(), StorageError> {
@@ -67,7 +66,7 @@ impl Inner {
             }
         };
         let written = std::pin::pin!(written);
-        match select(written, std::pin::pin!(patience(PATIENCE))).await {
+        match select(written, std::pin::pin!(self.patience.run_out())).await {
             Either::Left((result, _)) => result,
             Either::Right(_) => Err(StorageError {
                 outcome: Outcome::Unknown,
@@ -102,30 +101,25 @@ async fn issue(transaction: &IdbTransaction, steps: &[Step<'_>]) -> Result<(), S
     Ok(())
 }
 
-/// Copies the bytes out of wasm memory: storing a view would clone all of it.
+/// Copies the bytes out of wasm memory: storing a view would clone all of it. Parts are joined here, which costs less than a call
+/// to JavaScript for each.
 fn write_chunks(chunks: &IdbObjectStore, number: u32, mut at: u64, parts: &[Bytes]) -> Result<(), JsValue> {
-    let mut left: u64 = parts.iter().map(|part| part.len() as u64).sum();
-    let mut parts = parts.iter().flat_map(|part| part.chunks(CHUNK_BYTES_MAX as usize));
-    let mut part: &[u8] = &[];
-    while left > 0 {
-        let len = left.min(CHUNK_BYTES_MAX) as u32;
-        let chunk = Uint8Array::new_with_length(len);
-        let mut filled = 0;
-        while filled < len {
-            if part.is_empty() {
-                part = parts.next().unwrap_or_default();
-                continue;
-            }
-            let (now, later) = part.split_at(part.len().min((len - filled) as usize));
-            let end = filled + now.len() as u32;
-            chunk.subarray(filled, end).copy_from(now);
-            (part, filled) = (later, end);
+    let mut put = |chunk: &[u8]| {
+        chunks.put_with_key(&Uint8Array::from(chunk), &chunk_key(number, at as f64))?;
+        at += chunk.len() as u64;
+        Ok(())
+    };
+    let len: usize = parts.iter().map(Bytes::len).sum();
+    let mut chunk = Vec::with_capacity(len.min(CHUNK_BYTES_MAX));
+    for mut part in parts.iter().map(|part| &part[..]) {
+        while let Some(filling) = part.split_off(..CHUNK_BYTES_MAX - chunk.len()) {
+            chunk.extend_from_slice(filling);
+            put(&chunk)?;
+            chunk.clear();
         }
-        chunks.put_with_key(&chunk, &chunk_key(number, at))?;
-        at += u64::from(len);
-        left -= u64::from(len);
+        chunk.extend_from_slice(part);
     }
-    Ok(())
+    if chunk.is_empty() { Ok(()) } else { put(&chunk) }
 }
 
 /// Removes the chunks at or after `len`, and shortens the one that lies across it.

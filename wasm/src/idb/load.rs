@@ -3,7 +3,7 @@
 use bytes::Bytes;
 use js_sys::{Array, Uint8Array};
 use ottla_core::effect::{Outcome, StorageError, StorageErrorKind};
-use wasm_bindgen::{JsCast, JsValue};
+use wasm_bindgen::{JsCast, JsValue, prelude::wasm_bindgen};
 use web_sys::{IdbCursor, IdbCursorDirection, IdbKeyRange, IdbObjectStore};
 
 use super::{CHUNKS, Inner, event, storage_error};
@@ -74,8 +74,11 @@ pub(super) fn lost(name: &str, at: u64) -> StorageError {
     StorageError { outcome: Outcome::Definite, kind: StorageErrorKind::Broken, detail }
 }
 
-pub(super) fn chunk_key(number: u32, at: u64) -> JsValue {
-    Array::of2(&number.into(), &(at as f64).into()).into()
+#[wasm_bindgen]
+extern "C" {
+    /// In one call, where `Array::of2` takes three.
+    #[wasm_bindgen(js_namespace = Array, js_name = of)]
+    pub(super) fn chunk_key(number: u32, at: f64) -> JsValue;
 }
 
 fn place_of(key: &JsValue) -> Option<u64> {
@@ -86,8 +89,8 @@ fn place_of(key: &JsValue) -> Option<u64> {
 pub(super) fn range_of(number: u32, from: u64, below: Option<u64>) -> Result<IdbKeyRange, JsValue> {
     let end = below.map_or(f64::INFINITY, |below| below as f64);
     IdbKeyRange::bound_with_lower_open_and_upper_open(
-        &chunk_key(number, from),
-        &Array::of2(&number.into(), &end.into()).into(),
+        &chunk_key(number, from as f64),
+        &chunk_key(number, end),
         false,
         true,
     )
