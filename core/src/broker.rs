@@ -383,7 +383,10 @@ impl Broker {
             Api::WriteTxnMarkers => self.take_markers(turn, request),
             api if api.is_of_groups() => self.groups.handle(turn, &mut self.topics, request),
             api if api.is_of_transactions() => self.transactions.handle(turn, &mut self.topics, request),
-            _ => vec![(ask, handlers::handle(turn, &mut self.topics, &mut self.waits, request))],
+            _ => {
+                let handled = handlers::handle(turn, &mut self.topics, &mut self.waits, request);
+                return self.conclude(turn, ask, handled);
+            }
         };
         self.answer_all(turn, released);
     }

@@ -43,7 +43,7 @@ pub struct NodeOptions {
     pub id: BrokerId,
     /// `None`: as the log dir says; a new one is drawn from the seed at the first start.
     pub cluster_id: Option<String>,
-    /// Events that the trace keeps.
+    /// Events that the trace keeps. With 0 it has no digest either.
     pub trace_kept: u32,
     /// Once it has stopped it can still be looked at, as its last turn has left it. Else it lets go of its memory.
     pub is_examined: bool,

@@ -5,7 +5,7 @@
 //! builds a response, so it cannot build a wrong one.
 
 use crate::{
-    sorted::{SortedMap, SortedSet},
+    sorted::{SortedMap, SortedSet, sort},
     time::Instant,
 };
 
@@ -64,14 +64,13 @@ impl<K: Copy + Ord, T> Purgatory<K, T> {
     /// As `release`, of several keys. An item is asked once, however many of them it watches: it looks at all that it waits for.
     pub fn release_any(&mut self, keys: impl IntoIterator<Item = K>, mut ready: impl FnMut(&mut T) -> bool) -> Vec<T> {
         let watching = |key| self.watched.range((key, Ticket(0))..=(key, Ticket(u64::MAX))).map(|&(_, ticket)| ticket);
-        let tickets: SortedSet<Ticket> = keys.into_iter().flat_map(watching).collect();
-        tickets
-            .into_iter()
-            .filter(|ticket| self.parked.get_mut(ticket).is_some_and(|parked| ready(&mut parked.item)))
-            .collect::<Vec<_>>()
-            .into_iter()
-            .filter_map(|ticket| self.take(ticket))
-            .collect()
+        let mut tickets: Vec<Ticket> = keys.into_iter().flat_map(watching).collect();
+        sort(&mut tickets);
+        tickets.dedup();
+        tickets.retain(|ticket| self.parked.get_mut(ticket).is_some_and(|parked| ready(&mut parked.item)));
+        let mut released = Vec::with_capacity(tickets.len());
+        released.extend(tickets.into_iter().filter_map(|ticket| self.take(ticket)));
+        released
     }
 
     /// Takes every item whose deadline is at or before `now`, earliest first.

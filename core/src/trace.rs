@@ -22,7 +22,7 @@ pub struct Traced {
     pub event: Event,
 }
 
-/// The latest events of one node in a ring of fixed size, and the digest of all of them.
+/// The latest events of one node in a ring of fixed size, and the digest of all of them. One that keeps none only counts them.
 #[derive(Clone, Debug)]
 pub struct Trace {
     node: BrokerId,
@@ -38,12 +38,12 @@ impl Trace {
     }
 
     pub fn note(&mut self, at: Instant, event: Event) {
-        let traced = Traced { at, node: self.node, number: self.next, event };
         self.next += 1;
-        self.digest.add(&traced);
         if self.kept_max == 0 {
             return;
         }
+        let traced = Traced { at, node: self.node, number: self.next - 1, event };
+        self.digest.add(&traced);
         self.kept.push(traced);
         self.kept.drop_below(self.next.saturating_sub(self.kept_max));
     }
@@ -73,7 +73,24 @@ impl Trace {
         self.next
     }
 
+    /// # Panics
+    /// If it keeps no events: all such would seem to be the same.
     pub fn digest(&self) -> u64 {
+        assert!(self.kept_max > 0, "a trace that keeps nothing has no digest");
         self.digest.value()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    #[should_panic(expected = "has no digest")]
+    fn a_trace_that_keeps_nothing_counts_and_gives_no_digest() {
+        let mut trace = Trace::new(BrokerId(1), 0);
+        trace.note(Instant(0), Event::BrokerStopped {});
+        assert_eq!((trace.next(), trace.since(0).count()), (1, 0));
+        trace.digest();
     }
 }

@@ -86,7 +86,7 @@ impl Batch {
     pub fn place(&mut self, base_offset: Offset, leader_epoch: LeaderEpoch) {
         self.header.base_offset = base_offset;
         self.header.partition_leader_epoch = leader_epoch;
-        self.head = Bytes::copy_from_slice(&self.header.write());
+        self.head = Bytes::from_owner(self.header.write());
     }
 
     /// Sets the timestamp type and the largest timestamp, and the CRC anew. Nothing if they are so already.
@@ -113,9 +113,9 @@ impl Batch {
 
     /// Computes the CRC over what the header says.
     pub(super) fn seal(&mut self) {
-        self.head = Bytes::copy_from_slice(&self.header.write());
+        self.head = Bytes::from_owner(self.header.write());
         self.header.crc = self.crc();
-        self.head = Bytes::copy_from_slice(&self.header.write());
+        self.head = Bytes::from_owner(self.header.write());
     }
 
     /// The records, decompressed to at most `bytes_max`.
