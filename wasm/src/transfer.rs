@@ -86,7 +86,7 @@ impl Import {
         check_file_name(name)?;
         let broker = usize::from(broker).wrapping_sub(1);
         if broker >= self.storages.len() {
-            return Err(bad_file(format!("{name} is of no broker that it has")));
+            return Err(bad_file(format!("`{name}` is of no broker that it has")));
         }
         self.state.borrow().check_complete()?;
         if self.state.borrow().broker != broker {

@@ -162,5 +162,5 @@ test('what the map cannot have done is told', async () => {
     `labDoor.opened[0].command = () => Promise.reject({ code: 'closed', detail: 'the engine has ended' })`,
   );
   await tab.click('.member .danger');
-  await tab.has('.notice', 'the engine has ended');
+  await tab.has('.notice', 'The engine has ended');
 });

@@ -131,7 +131,7 @@ test('an engine that stops says so, and opens again', async () => {
   );
   await tab.click('#transport-play');
   await tab.has('.banner.alarm', 'The engine stopped');
-  await tab.has('.banner.alarm', 'the engine has ended');
+  await tab.has('.banner.alarm', 'The engine has ended');
   await tab.click('.banner.alarm button');
   await tab.until(
     'a second world',

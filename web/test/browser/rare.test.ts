@@ -370,6 +370,7 @@ describe.each(BROWSERS)('where a page gets no storage, in %s', (browserName, sta
     await tab.open(`${server.origin}/`);
     await tab.choose('#language', 'en');
     await tab.has('.alarm', 'gives the page no storage');
+    expect(await tab.text('.alarm p')).toMatch(/^[A-Z]/);
     expect(await violations(tab)).toEqual([]);
     await tab.screenshot(`rare-no-storage-${what.replaceAll(' ', '-')}`);
     await tab.choose('#language', 'zh-Hans');

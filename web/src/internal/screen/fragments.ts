@@ -59,7 +59,8 @@ export function unconfirmedWords(failure: Failure, { obstacle }: Unconfirmed): T
   return html`${text('notice.unconfirmed')} ${words ? html`${words} <code>${failure.code}</code>` : failureWords(failure)}`;
 }
 
-/** Kafka ends some of its sentences, and others not. */
+/** Kafka ends some of its sentences, and others not; the engine's begin in lower case, too. A name such as `segment.ms` stays as it is. */
 function sentence(words: string): string {
-  return /[.!?:)\]]\s*$/.test(words) ? words : `${words}.`;
+  const begun = words.replace(/^[a-z](?=[a-z]* )/, letter => letter.toUpperCase());
+  return /[.!?:)\]]\s*$/.test(begun) ? begun : `${begun}.`;
 }
