@@ -12,7 +12,7 @@ use bytes::Bytes;
 use futures::task::AtomicWaker;
 use js_sys::Uint8Array;
 
-/// With so many bytes, no more parts are added to an array.
+/// With so many bytes, no more parts are added to an array, nor is a larger part: they are joined in wasm memory, which never shrinks.
 const ARRAY_BYTES: usize = 1024 * 1024;
 
 /// One end. Closed when it is dropped.
@@ -104,6 +104,7 @@ impl Wire {
         let Some(first) = ready!(self.poll_read(context)) else { return Poll::Ready(None) };
         let mut all = Cow::from(&first[..]);
         while all.len() < ARRAY_BYTES
+            && !self.incoming.is_next_large()
             && let Poll::Ready(Some(part)) = self.poll_read(context)
         {
             all.to_mut().extend_from_slice(&part);
@@ -142,6 +143,10 @@ impl Wire {
 }
 
 impl Pipe {
+    fn is_next_large(&self) -> bool {
+        self.parts.borrow().front().is_some_and(|next| next.len() > ARRAY_BYTES)
+    }
+
     fn clear(&self) {
         self.parts.borrow_mut().clear();
         self.bytes.set(0);

@@ -323,3 +323,14 @@ async fn parts_that_are_there_leave_the_instance_in_one_piece() {
     assert_eq!(read().await.unwrap().to_vec(), b"head and body");
     assert!(read().await.is_none());
 }
+
+/// P3: a loaded range of a log may have a hundred megabytes.
+#[wasm_bindgen_test]
+async fn a_large_part_is_joined_to_nothing() {
+    let (near, far) = Wire::pair("page", "broker-1");
+    let lens = [4, 2 << 20, 5];
+    lens.into_iter().for_each(|len| far.write(Bytes::from(vec![0; len as usize])));
+    for len in lens {
+        assert_eq!(poll_fn(|context| near.poll_read_array(context)).await.unwrap().length(), len);
+    }
+}
