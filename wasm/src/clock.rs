@@ -20,17 +20,15 @@ use web_sys::Performance;
 const PARTS: u32 = 10;
 
 /// Ends when the browser has had so much time for what it was asked.
-///
-/// It has none while it stands still, as on a laptop that is shut (W3); after that a timer is overdue and comes before the
-/// answer. So the time is waited for in parts, of which the longest standstill takes one.
 pub async fn patience(time: Duration) {
-    for _ in 0..PARTS {
-        sleep(time / PARTS).await;
-    }
+    Patience::new(time).run_out().await;
 }
 
-/// `patience` for many waits, one after the other, which as a rule are over at once. They share a timer, which is dear to set and
-/// to clear: each goes on with the one that was left to it, and so may last a part longer.
+/// The time that the browser is given, for one thing after the other.
+///
+/// It has none while it stands still, as on a laptop that is shut (W3); after that a timer is overdue and comes before the
+/// answer. So the time is waited for in parts, of which the longest standstill takes one. A timer is dear to set and to clear: each wait
+/// goes on with the one that was left to it, which does not count.
 #[derive(Debug)]
 pub struct Patience {
     time: Duration,
@@ -43,7 +41,8 @@ impl Patience {
     }
 
     pub async fn run_out(&self) {
-        for _ in 0..=PARTS {
+        let parts = PARTS + u32::from(self.left.borrow().is_some());
+        for _ in 0..parts {
             let part = || sleep(self.time / PARTS);
             poll_fn(|context| self.left.borrow_mut().get_or_insert_with(part).poll_unpin(context)).await;
             self.left.take();
