@@ -3,6 +3,7 @@
 //! `run` turns inputs into turns, and the effects of a turn into calls and futures whose results come back as inputs.
 //! It knows no runtime: a thread of a native host and a local task of a browser's Worker drive the same future.
 
+mod backlog;
 mod memory;
 
 use std::{
@@ -28,6 +29,7 @@ use crate::{
     time::{Instant, Now},
 };
 
+pub use backlog::{Backlog, Unread};
 pub use memory::MemoryStorage;
 
 /// Turns that may be taken before their effects are done: several appends of one batch share a commit.

@@ -1,6 +1,5 @@
 //! Broker processes on loopback.
 
-mod backlog;
 mod clock;
 mod cluster;
 mod cluster_dir;

@@ -2,7 +2,7 @@
 //!
 //! Within a wasm instance a frame goes over by reference, to another Worker as bytes that change hands. What waits to be
 //! read is bounded on both sides: an inbox that is full makes its connections wait, and a connection whose answers nobody
-//! takes is read no further, then closed.
+//! takes is read no further, then closed. All connections of an instance have a bound together (`wire.rs`).
 
 mod line;
 mod router;

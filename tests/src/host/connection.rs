@@ -1,7 +1,7 @@
 //! One connection: a task that reads, a task that writes what could not be written at once.
 
 use std::{
-    cell::{Cell, Ref, RefCell},
+    cell::{Cell, RefCell},
     collections::VecDeque,
     io::{self, ErrorKind, IoSlice},
     time::Duration,
@@ -10,7 +10,7 @@ use std::{
 use bytes::{Buf, BufMut, Bytes, BytesMut};
 use ottla_core::{
     effect::{Frame, Input},
-    host::InputSender,
+    host::{InputSender, Unread},
     ids::ConnectionId,
 };
 use rustix::net::Shutdown;
@@ -71,14 +71,6 @@ impl Connection {
             reader: Notify::new(),
             writer: Notify::new(),
         }
-    }
-
-    pub(super) fn unsent(&self) -> Ref<'_, VecDeque<Bytes>> {
-        self.unsent.borrow()
-    }
-
-    pub(super) fn unsent_bytes(&self) -> u64 {
-        self.unsent_bytes.get()
     }
 
     pub(super) fn enter_dead(&self) {
@@ -210,11 +202,25 @@ impl Connection {
     }
 }
 
+impl Unread for Connection {
+    fn unread_bytes(&self) -> u64 {
+        self.unsent_bytes.get()
+    }
+
+    fn all_unread(&self, is_taken: impl FnMut(&Bytes) -> bool) -> bool {
+        self.unsent.borrow().iter().all(is_taken)
+    }
+
+    fn give_up(&self) {
+        Dropped::Unread.say();
+        self.enter_dead();
+    }
+}
+
 impl Line for Connection {
     fn write(&self, frame: Frame) {
         if self.unsent_bytes.get() > UNSENT_BYTES_MAX {
-            Dropped::Unread.say();
-            return self.enter_dead();
+            return self.give_up();
         }
         if self.state.get() == State::Open {
             self.unsent_bytes.set(self.unsent_bytes.get() + frame.len());

@@ -12,7 +12,7 @@ use std::{
 
 use ottla_core::{
     effect::{Address, Frame, Input, Listener},
-    host::{InputSender, Transport},
+    host::{Backlog, InputSender, Transport},
     ids::{ConnectionId, DialId},
 };
 use tokio::{
@@ -22,7 +22,6 @@ use tokio::{
 };
 
 use super::{
-    backlog::Backlog,
     connection::Connection,
     disconnections::Dropped,
     line::Line,
@@ -35,6 +34,8 @@ use crate::descriptors::is_needed_for_files;
 const CONNECTIONS_MAX: usize = 4096;
 /// Beyond those, for other brokers alone: clients must not keep followers out.
 const PEERS_SPARE: usize = 256;
+/// Of all sockets' answers that they have not taken: twenty of the largest that a consumer asks for by default.
+const BACKLOG_BYTES_MAX: u64 = 1 << 30;
 /// Rest after a connection could not be taken: this process has no file descriptor left.
 const ACCEPT_RETRY: Duration = Duration::from_millis(100);
 const DIAL_TIMEOUT: Duration = Duration::from_secs(10);
@@ -51,7 +52,7 @@ struct Connections<Call> {
     /// Written to since the last flush.
     written: RefCell<Vec<(ConnectionId, Rc<dyn Line>)>>,
     withheld: Withheld,
-    backlog: RefCell<Backlog>,
+    backlog: RefCell<Backlog<Connection>>,
     next: Cell<u64>,
 }
 
@@ -65,7 +66,7 @@ impl<Call: 'static> HostTransport<Call> {
     /// Within a `LocalSet`, whose tasks read and write.
     pub fn new(inbox: InputSender<Call>, neighbours: Neighbours) -> Self {
         let (open, written, next) = (RefCell::default(), RefCell::default(), Cell::new(1));
-        let (withheld, backlog) = Default::default();
+        let (withheld, backlog) = (Withheld::default(), RefCell::new(Backlog::new(BACKLOG_BYTES_MAX)));
         Self(Rc::new(Connections { inbox, neighbours, open, written, withheld, backlog, next }))
     }
 

@@ -182,7 +182,7 @@ async fn who_does_not_take_answers_is_read_no_further() {
 #[wasm_bindgen_test]
 async fn who_takes_nothing_at_all_is_given_up() {
     let (server, wire) = connected().await;
-    let piece = Bytes::from(vec![0; 64 << 20]);
+    let piece = Bytes::from(vec![0; 60 << 20]);
     for _ in 0..5 {
         server.transport.write(FIRST, piece.clone().into());
     }
@@ -326,11 +326,33 @@ async fn parts_that_are_there_leave_the_instance_in_one_piece() {
 
 /// P3: a loaded range of a log may have a hundred megabytes.
 #[wasm_bindgen_test]
-async fn a_large_part_is_joined_to_nothing() {
+async fn a_large_part_leaves_the_instance_in_pieces() {
     let (near, far) = Wire::pair("page", "broker-1");
-    let lens = [4, 2 << 20, 5];
-    lens.into_iter().for_each(|len| far.write(Bytes::from(vec![0; len as usize])));
-    for len in lens {
-        assert_eq!(poll_fn(|context| near.poll_read_array(context)).await.unwrap().length(), len);
+    let written = Bytes::from_iter((0..(5 << 20) + 9).map(|at: u32| (at % 251) as u8));
+    [0..4, 4..(5 << 20) + 4, (5 << 20) + 4..written.len()].into_iter().for_each(|part| far.write(written.slice(part)));
+    // What is added to an array ends with its first megabyte.
+    for piece in [0..2 << 20, 2 << 20..4 << 20, 4 << 20..(5 << 20) + 4, (5 << 20) + 4..written.len()] {
+        let read = poll_fn(|context| near.poll_read_array(context)).await.unwrap().to_vec();
+        assert!(read == written[piece.clone()], "{piece:?}");
     }
+    assert_eq!(far.unread_bytes(), 0);
+}
+
+/// P3.
+#[wasm_bindgen_test]
+async fn where_all_wires_together_hold_too_much_those_that_hold_most_are_given_up() {
+    let log = Bytes::from(vec![0; 64 << 20]);
+    let written = |part: Bytes| {
+        let (near, far) = Wire::pair("page", "broker-1");
+        far.write(part);
+        (near, far)
+    };
+    let modest = written(log.slice(..10));
+    // Slices that begin elsewhere count as memory of their own. One end of each has closed.
+    let hogs = Vec::from_iter((0..10).map(|at| written(log.slice(at..)).0));
+    let mut has_more = Vec::new();
+    for near in hogs.iter().chain([&modest.0]) {
+        has_more.push(read(near).await.is_some());
+    }
+    assert_eq!(has_more, [[false; 2].as_slice(), &[true; 9]].concat());
 }
