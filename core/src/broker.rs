@@ -449,8 +449,8 @@ impl Broker {
             Handled::Silent => None,
             Handled::Parked => return self.leave_if_gone(ask.connection),
             Handled::AfterCommit { version, timeout, answers } => {
-                self.waits.commit.park(turn, ask, version, timeout, answers);
-                return self.leave_if_gone(ask.connection);
+                let handled = self.waits.commit.park(turn, ask, version, timeout, answers);
+                return self.conclude(turn, ask, handled);
             }
             Handled::Close(_) if ask.connection == own::CONNECTION => None,
             Handled::Close(why) => return self.network.close(turn, ask.connection, why),

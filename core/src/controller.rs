@@ -130,6 +130,11 @@ impl<A> Controller<A> {
         }
     }
 
+    /// The replies that wait for their commit.
+    pub fn replies(&self) -> impl Iterator<Item = &A> {
+        self.decider.replies()
+    }
+
     /// A standby follows a committed record.
     pub fn replay(&mut self, offset: Offset, record: &MetadataRecord) {
         self.decider.replay(offset, record);

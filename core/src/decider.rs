@@ -118,6 +118,11 @@ impl<S: Decided, A> Decider<S, A> {
         self.pending.len()
     }
 
+    /// The replies that wait.
+    pub fn replies(&self) -> impl Iterator<Item = &A> {
+        self.pending.iter().filter_map(|pending| pending.released.as_ref()).map(|released| &released.reply)
+    }
+
     fn end(&self) -> &S {
         self.end.as_ref().unwrap_or(&self.committed)
     }

@@ -126,6 +126,12 @@ pub(super) struct CommitAnswers {
     pub late: FailedAnswer,
 }
 
+impl CommitAnswers {
+    pub fn bytes(&self) -> usize {
+        (self.done.len() + self.failed.frame.len() + self.late.frame.len()) as usize
+    }
+}
+
 /// An answer that tells an error, made before it is known whether it goes.
 #[derive(Clone, Debug)]
 pub(super) struct FailedAnswer {

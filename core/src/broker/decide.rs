@@ -16,6 +16,7 @@ use super::{
         list_partition_reassignments, unregister_broker, update_features,
     },
     peer::{self, Errand, Letter, Reply},
+    wait::room::is_full,
 };
 use crate::{
     controller::{Controller, Decision, NewTopic, Refused},
@@ -66,6 +67,14 @@ pub enum Due {
     Nobody,
 }
 
+impl Due {
+    fn kept_bytes(&self) -> usize {
+        let Self::Asked(answer) = self else { return 0 };
+        let bytes = |handled: &Handled| if let Handled::Reply(frame) = handled { frame.len() as usize } else { 0 };
+        bytes(&answer.done) + bytes(&answer.failed)
+    }
+}
+
 /// Both answers, made when it was decided: one of them goes.
 #[derive(Clone, Debug)]
 pub struct DueAnswer {
@@ -96,13 +105,18 @@ pub fn creation(topics: &[NewTopic]) -> Letter {
 }
 
 impl Broker {
-    /// Decides on what a client wants. The records are to be appended. `None`: it was no request, and its connection ends.
+    /// Decides on what a client wants. The records are to be appended. `None`: it is answered already, or was no request.
     pub fn decide(
         &mut self,
         turn: &mut Turn<'_>,
         controller: &mut Controller<Due>,
         Wish { ask, body }: Wish,
     ) -> Option<Decision<Due>> {
+        // What an answer takes is not known before it is decided, and a decision cannot be taken back.
+        if is_full(controller.replies().map(Due::kept_bytes)) {
+            self.refuse_wish(turn, Wish { ask, body }, ErrorCode::RequestTimedOut);
+            return None;
+        }
         match decide(turn, controller, ask, body) {
             Ok(decision) => Some(decision),
             Err(why) => {

@@ -146,8 +146,8 @@ mod tests {
     fn long_ids_count_towards_what_a_broker_keeps() {
         // P3
         let (mut broker, mut groups) = (TestBroker::new(), Groups::default());
-        let topic = broker.with_topic(OFFSETS_TOPIC, 1, &[]);
-        broker.turn(|topics, turn| groups.on_touched(turn, topics, TopicPartition { topic, partition: 0 }));
+        let id = TopicPartition { topic: broker.with_topic(OFFSETS_TOPIC, 1, &[]), partition: 0 };
+        broker.turn(|topics, turn| groups.on_touched(turn, topics, id));
         broker.with_topic("t", 200, &[]);
         let long = |number: usize| format!("{number:030000}");
         let mut commit = |group: String| {
@@ -162,6 +162,8 @@ mod tests {
                 groups.carry_out(turn, topics);
                 handled
             });
+            broker.commit();
+            broker.turn(|topics, turn| groups.on_touched(turn, topics, id));
             (!asked.is_parked())
                 .then(|| asked.answer::<kafka_wire::OffsetCommitResponse>().topics[0].partitions[0].error_code)
         };

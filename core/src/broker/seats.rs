@@ -5,8 +5,11 @@
 //! ```
 //! A partition that is led in another epoch than before has a new coordinator, which begins with reading the log: what the
 //! one before it had appended may not be there any more (G8).
+//!
+//! Differs from Kafka: a coordinator is COORDINATOR_NOT_AVAILABLE while 10,000 of its decisions are not committed, or 16 MiB of their records,
+//! or 128 MiB of all of its kind at its broker.
 
-use std::time::Duration;
+use std::{collections::VecDeque, time::Duration};
 
 use bytes::Bytes;
 use kafka_wire_core::KafkaEncode;
@@ -31,11 +34,39 @@ use crate::{
     turn::Turn,
 };
 
+/// P3: a coordinator keeps its records until they are committed, long after whoever asked for them has gone. Of one, and of all: one log that
+/// is stuck does not stop the others.
+const UNCOMMITTED_BYTES_MAX: usize = 16 * 1024 * 1024;
+const ALL_UNCOMMITTED_BYTES_MAX: usize = 8 * UNCOMMITTED_BYTES_MAX;
+
 #[derive(Clone, Debug)]
 struct Seat<S: Shard> {
     /// In which the partition is led.
     epoch: LeaderEpoch,
     state: SeatState<S>,
+    uncommitted: Uncommitted,
+}
+
+/// What a coordinator's records at and beyond the high watermark take.
+#[derive(Clone, Debug, Default)]
+struct Uncommitted {
+    /// Of each decision: the offset after its records, and their bytes.
+    decisions: VecDeque<(Offset, usize)>,
+    /// The sum of those.
+    bytes: usize,
+}
+
+impl Uncommitted {
+    fn on_appended(&mut self, end: Offset, bytes: usize) {
+        self.decisions.push_back((end, bytes));
+        self.bytes += bytes;
+    }
+
+    fn on_committed(&mut self, high_watermark: Offset) {
+        while let Some((_, bytes)) = self.decisions.pop_front_if(|(end, _)| *end <= high_watermark) {
+            self.bytes -= bytes;
+        }
+    }
 }
 
 #[derive(Clone, Debug)]
@@ -91,8 +122,10 @@ impl<S: Shard> Seats<S> {
     pub(super) fn coordinator(&mut self, topics: &Topics, name: &str) -> Result<&mut S, ErrorCode> {
         let topic = topics.catalog.topic_named(S::TOPIC).ok_or(ErrorCode::NotCoordinator)?;
         let id = TopicPartition { topic: topic.id, partition: partition_of(name, topic.partitions) };
+        let has_room = self.seats.get(&id).is_some_and(|seat| seat.uncommitted.bytes < UNCOMMITTED_BYTES_MAX)
+            && self.seats.values().map(|seat| seat.uncommitted.bytes).sum::<usize>() < ALL_UNCOMMITTED_BYTES_MAX;
         Some(self.coordinator_of(id)?)
-            .filter(|found| found.has_room_to_decide())
+            .filter(|found| has_room && found.has_room_to_decide())
             .ok_or(ErrorCode::CoordinatorNotAvailable)
     }
 
@@ -155,7 +188,9 @@ impl<S: Shard> Seats<S> {
         let seat = self.seats.entry(id).or_insert_with(|| Seat {
             epoch: partition.leader_epoch(),
             state: SeatState::Loading(Loader::new(turn.now.monotonic, partition)),
+            uncommitted: Uncommitted::default(),
         });
+        seat.uncommitted.on_committed(partition.high_watermark());
         match &mut seat.state {
             SeatState::Active(coordinator) => coordinator.on_committed(turn.now, partition.high_watermark()),
             SeatState::Loading(_) => self.load_on(turn, topics, id),
@@ -253,7 +288,12 @@ impl<S: Shard> Seats<S> {
                 }
                 for decision in decisions {
                     match append::<S>(turn, topics, *id, &decision) {
-                        Ok(end) => coordinator.on_appended(turn.now, end, decision),
+                        Ok((end, bytes)) => {
+                            if bytes > 0 {
+                                seat.uncommitted.on_appended(end, bytes);
+                            }
+                            coordinator.on_appended(turn.now, end, decision);
+                        }
                         Err(ErrorCode::MessageTooLarge) => {
                             coordinator.on_refused(turn.now, decision, ErrorCode::UnknownServerError);
                         }
@@ -299,13 +339,13 @@ impl TopicView for Topics {
     }
 }
 
-/// Appends the decision's records, in as many batches as they need. Gives the offset after them.
+/// Appends the decision's records, in as many batches as they need. Gives the offset after them, and about what they take as values.
 fn append<S: Shard>(
     turn: &mut Turn<'_>,
     topics: &mut Topics,
     id: TopicPartition,
     decision: &DecisionOf<S>,
-) -> Result<Offset, ErrorCode> {
+) -> Result<(Offset, usize), ErrorCode> {
     let partition = topics.partitions.get_mut(id).ok_or(ErrorCode::NotLeaderOrFollower)?;
     let mut end = partition.log().log_end_offset();
     let (request, producer) = S::asked_by(decision);
@@ -321,6 +361,7 @@ fn append<S: Shard>(
     if batches.len() > 1 && S::is_indivisible(decision) {
         return Err(ErrorCode::MessageTooLarge);
     }
+    let bytes = size_of_val(&*decision.records) + batches.iter().map(Batch::size).sum::<usize>();
     let request = request.unwrap_or_else(|| turn.next_request());
     for batch in batches {
         let appended = partition
@@ -329,7 +370,7 @@ fn append<S: Shard>(
         end = appended.last_offset + 1;
     }
     topics.touch(id);
-    Ok(end)
+    Ok((end, bytes))
 }
 
 /// # Errors

@@ -277,6 +277,13 @@ pub(in crate::broker) fn batch(timestamps: &[i64]) -> Batch {
     builder.finish(None)
 }
 
+/// A message of `kafka-wire`, which nobody else can write as a literal.
+pub(in crate::broker) fn with<T: Default>(change: impl FnOnce(&mut T)) -> T {
+    let mut value = T::default();
+    change(&mut value);
+    value
+}
+
 fn catalog() -> Catalog {
     let address = Address { host: "localhost".into(), port: 9092 };
     Catalog::new("cluster".into(), BrokerId(1), address, BrokerConfig::default())

@@ -30,7 +30,7 @@ pub type Transactions = Seats<TransactionCoordinator>;
 /// The first version of each API of transactions that knows PRODUCER_FENCED.
 const FENCED_FROM: i16 = 2;
 
-/// A WriteTxnMarkers ends with the transaction that brings it to about so many bytes. T8: one that is too large nobody would read.
+/// Of a WriteTxnMarkers, unless it has one transaction alone. T8: one that is too large nobody would read.
 const MARKINGS_BYTES: usize = 1024 * 1024;
 /// What a partition takes in it beside its topic's name, at most.
 const PARTITION_BYTES: usize = 32;
@@ -119,11 +119,12 @@ fn may_mark(topics: &Topics) -> bool {
 fn requests_of(markings: Vec<Marking>) -> Vec<Vec<Marking>> {
     let (mut requests, mut request, mut bytes) = (Vec::new(), Vec::new(), 0);
     for marking in markings {
-        if bytes >= MARKINGS_BYTES {
+        let more = marking.partitions.iter().map(|(topic, _)| topic.len() + PARTITION_BYTES).sum::<usize>();
+        if bytes + more > MARKINGS_BYTES && !request.is_empty() {
             requests.push(std::mem::take(&mut request));
             bytes = 0;
         }
-        bytes += marking.partitions.iter().map(|(topic, _)| topic.len() + PARTITION_BYTES).sum::<usize>();
+        bytes += more;
         request.push(marking);
     }
     requests.push(request);
@@ -177,6 +178,6 @@ mod tests {
             is_bumped: false,
             partitions: vec![("t".repeat(249).into(), 0); 1_500],
         };
-        assert_eq!(Vec::from_iter(requests_of(vec![marking; 7]).iter().map(Vec::len)), [3, 3, 1]);
+        assert_eq!(Vec::from_iter(requests_of(vec![marking; 7]).iter().map(Vec::len)), [2, 2, 2, 1]);
     }
 }

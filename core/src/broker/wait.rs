@@ -15,6 +15,7 @@ pub(super) mod forward;
 pub(super) mod list_offsets;
 pub(super) mod peer;
 pub(super) mod produce;
+pub(super) mod room;
 pub(super) mod unanswered;
 pub(super) mod unpacking;
 

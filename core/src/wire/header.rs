@@ -98,6 +98,7 @@ mod tests {
         };
         assert!(is_read(Api::ElectLeaders, 1, 2) && !is_read(Api::ElectLeaders, 1, 3));
         assert!(is_read(Api::AlterConfigs, 1, 2) && !is_read(Api::AlterConfigs, 1, 3));
+        assert!(is_read(Api::Fetch, 4, 4) && !is_read(Api::Fetch, 4, 5));
         assert!(is_read(Api::Metadata, 1, 16) && !is_read(Api::Metadata, 1, 17));
         assert!(is_read(Api::Produce, 3, 17));
     }

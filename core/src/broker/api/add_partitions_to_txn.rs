@@ -14,6 +14,8 @@
 //! - Of what a request names again, eight repeats are answered and the others left out; Kafka answers all.
 //! - A transaction takes no partition that would leave no room for its end in a batch of the coordinator's log. Kafka's takes a
 //!   few more, and may then never end.
+//! - The transactions of one coordinator have 100,000 partitions together. Beyond that one of more than eight is told
+//!   CONCURRENT_TRANSACTIONS until others have ended.
 //! - A partition that is not there and is named twice is told twice; Kafka tells it once.
 
 use std::sync::Arc;

@@ -79,7 +79,7 @@ impl Topics {
                     ..=0 if !is_replica_behind => STORAGE_PATIENCE,
                     asked => time::span(asked),
                 };
-                waits.park(turn, Deletion { ask, response, moved }, timeout)
+                waits.park(turn, self, Deletion { ask, response, moved }, timeout)
             }
         }
     }

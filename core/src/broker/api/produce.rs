@@ -119,6 +119,11 @@ impl ProduceAnswer {
         }
     }
 
+    /// Topics and partitions.
+    pub fn rows(&self) -> usize {
+        self.topics.iter().map(|topic| 1 + topic.partitions.len()).sum()
+    }
+
     fn at(&mut self, Place(topic, partition): Place) -> Option<&mut Produced> {
         self.topics.get_mut(topic as usize)?.partitions.get_mut(partition as usize)
     }

@@ -11,7 +11,8 @@
 //! - 2 whether every end of a transaction raises the producer's epoch (KIP-1228)
 //!
 //! Differs from Kafka
-//! - Once a request has queued 64 MiB for storage its other markers are REQUEST_TIMED_OUT, and their coordinator sends them again.
+//! - Once a request has written 50,000 markers, or queued 64 MiB for storage, its others are REQUEST_TIMED_OUT, and their coordinator sends
+//!   them again. So is one for a group's coordinator that has 10,000 decisions and markers which are not committed.
 //! - A marker is written whatever the topic's `max.message.bytes`. Where it is larger, Kafka's transaction stays prepared.
 
 use std::sync::Arc;
@@ -33,7 +34,10 @@ use crate::{
         wait::produce::{AppendAnswer, Awaited, ParkedProduce, ProduceWaits},
     },
     config::topic::OFFSETS_TOPIC,
-    coordinator::transaction::{Marking, NamedPartition},
+    coordinator::{
+        Shard,
+        transaction::{Marking, NamedPartition},
+    },
     error::ErrorCode,
     ids::*,
     record::internal::TransactionMarker,
@@ -44,23 +48,41 @@ const ACKS_TIMEOUT_MS: i32 = 30_000;
 /// What one request adds to what waits for storage (P3). It may have any number of markers for one log, and each may roll that, with a
 /// snapshot of all producers before it. What others have queued does not count: transactions end however busy the disk is.
 const QUEUED_BYTES_MAX: u64 = 64 * 1024 * 1024;
+/// Four bytes ask for one, which takes a kilobyte until storage has it (P3). A coordinator of ours sends fewer.
+const WRITTEN_MAX: usize = 50_000;
 /// From this `transaction.version` on every end raises the producer's epoch.
 const BUMPED_FROM: i8 = 2;
 
 /// What became of each marker in each partition.
 #[derive(Clone, Debug)]
-pub(in crate::broker) struct MarkersAnswer(WriteTxnMarkersResponse);
+pub(in crate::broker) struct MarkersAnswer {
+    response: WriteTxnMarkersResponse,
+    /// A `Place` counts topics through all markers. Of each: its marker's place, and its own in that.
+    topics: Vec<(usize, usize)>,
+}
 
 impl MarkersAnswer {
-    pub fn set_failed(&mut self, turn: &mut Turn<'_>, ask: Ask, Place(marker, partition): Place, error: ErrorCode) {
-        let rows = self.0.markers.get_mut(marker as usize).into_iter().flat_map(|marker| &mut marker.topics);
-        if let Some(row) = rows.flat_map(|topic| &mut topic.partitions).nth(partition as usize) {
+    pub fn set_failed(&mut self, turn: &mut Turn<'_>, ask: Ask, place: Place, error: ErrorCode) {
+        if let Some(row) = self.at(place) {
             row.error_code = ask.refuse(turn, error);
         }
     }
 
+    /// Markers, topics and partitions.
+    pub fn rows(&self) -> usize {
+        let of_marker = |marker: &WritableTxnMarkerResult| {
+            1 + marker.topics.iter().map(|topic| 1 + topic.partitions.len()).sum::<usize>()
+        };
+        self.response.markers.iter().map(of_marker).sum()
+    }
+
+    fn at(&mut self, Place(topic, partition): Place) -> Option<&mut WritableTxnMarkerPartitionResult> {
+        let (marker, topic) = *self.topics.get(topic as usize)?;
+        self.response.markers.get_mut(marker)?.topics.get_mut(topic)?.partitions.get_mut(partition as usize)
+    }
+
     pub fn reply(&self, ask: Ask) -> Handled {
-        ask.reply(&self.0)
+        ask.reply(&self.response)
     }
 }
 
@@ -72,9 +94,9 @@ impl Topics {
         request: &WriteTxnMarkersRequest,
         (groups, waits): (&mut Groups, &mut ProduceWaits),
     ) -> Handled {
-        let (mut response, mut awaited) = (WriteTxnMarkersResponse::default(), Vec::new());
+        let (mut response, mut topics, mut awaited) = (WriteTxnMarkersResponse::default(), Vec::new(), Vec::new());
         let enough = self.dir.queued_bytes() + QUEUED_BYTES_MAX;
-        for (asked, at) in request.markers.iter().zip(0..) {
+        for asked in &request.markers {
             let marker = TransactionMarker {
                 producer_id: asked.producer_id,
                 producer_epoch: asked.producer_epoch,
@@ -83,7 +105,6 @@ impl Topics {
             };
             let is_bumped = asked.transaction_version >= BUMPED_FROM;
             let mut told = WritableTxnMarkerResult::default();
-            let mut place = Place(at, 0);
             told.producer_id = asked.producer_id;
             for topic in &asked.topics {
                 let mut rows = WritableTxnMarkerTopicResult::default();
@@ -92,22 +113,23 @@ impl Topics {
                 for index in &topic.partition_indexes {
                     let mut row = WritableTxnMarkerPartitionResult::default();
                     row.partition_index = *index;
-                    let ended = match self.dir.queued_bytes() < enough {
+                    let ended = match awaited.len() < WRITTEN_MAX && self.dir.queued_bytes() < enough {
                         true => self.end_transaction(turn, ask.request, (name, *index), (&marker, is_bumped), groups),
                         false => Err(ErrorCode::RequestTimedOut),
                     };
+                    let place = Place(topics.len() as u32, rows.partitions.len() as u32);
                     match ended {
                         Ok((id, end)) => awaited.push(Awaited { id, end, place }),
                         Err(error) => row.error_code = ask.refuse(turn, error),
                     }
-                    place.1 += 1;
                     rows.partitions.push(row);
                 }
+                topics.push((response.markers.len(), told.topics.len()));
                 told.topics.push(rows);
             }
             response.markers.push(told);
         }
-        let answer = AppendAnswer::Markers(MarkersAnswer(response));
+        let answer = AppendAnswer::Markers(MarkersAnswer { response, topics });
         waits.finish(turn, self, ParkedProduce { ask, is_all: true, answer, awaited }, ACKS_TIMEOUT_MS)
     }
 
@@ -125,6 +147,10 @@ impl Topics {
             true => Some(groups.coordinator_of(id).map_err(|_| ErrorCode::NotLeaderOrFollower)?),
             false => None,
         };
+        // P3: it keeps each until that is committed.
+        if coordinator.as_ref().is_some_and(|found| !found.has_room_to_decide()) {
+            return Err(ErrorCode::RequestTimedOut);
+        }
         let partition = self.partitions.get_mut(id).ok_or(ErrorCode::UnknownTopicOrPartition)?;
         let end = partition.end_transaction(turn, &mut self.dir, request, (marker, is_bumped))?;
         if let Some(coordinator) = coordinator {

@@ -18,7 +18,7 @@ use crate::{
         api::{Ask, Handled},
         groups::{Groups, Sender},
         handlers,
-        tests::{TestBroker, batch},
+        tests::{TestBroker, batch, with},
         transactions::Transactions,
     },
     effect::Listener,
@@ -27,12 +27,6 @@ use crate::{
     turn::Turn,
     wire::{Api, RequestHead},
 };
-
-fn with<T: Default>(change: impl FnOnce(&mut T)) -> T {
-    let mut value = T::default();
-    change(&mut value);
-    value
-}
 
 fn answer<Q: Default + KafkaEncode + KafkaDecode, R: KafkaDecode>(
     asked: (Api, i16),

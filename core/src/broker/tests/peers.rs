@@ -13,7 +13,7 @@ use crate::{
         peer::{Asked, Lost, Member, Reply},
         stages::{Span, StageTimes},
     },
-    controller::{Controller, ControllerOptions, Image, Moment},
+    controller::{Controller, ControllerOptions, Decision, Image, Moment},
     decider::Decided,
     quorum::{Answer, Question, ReplicaKey, Said, Standing},
     record::internal::metadata::{MetadataRecord, RegisterBrokerRecord},
@@ -293,6 +293,34 @@ fn what_is_in_an_envelope_is_answered_in_one() {
     stage.ask(CLIENT, 7, &create());
     stage.decide(&mut controller);
     assert!(stage.answer(CLIENT).is_some());
+}
+
+/// P3.
+#[test]
+fn a_controller_whose_log_commits_nothing_keeps_so_many_answers_only() {
+    let (mut stage, mut controller) = (Stage::new(), controller());
+    stage.broker.on_controller(Some(BrokerId(1)), true);
+    controller.on_appended(2, Decision::new(vec![MetadataRecord::NoOp], Due::Nobody));
+    // Each answer repeats the names, and there are two to each request.
+    let mut request = ElectLeadersRequest::default();
+    let topics = (0..33).map(|number| {
+        let mut topic = elect_leaders_request::TopicPartitions::default();
+        (topic.topic, topic.partitions) = (format!("{number:030000}").into(), vec![0]);
+        topic
+    });
+    request.topic_partitions = Some(topics.collect());
+    let mut is_decided = |controller: &mut Controller<Due>| {
+        stage.ask(CLIENT, 2, &request);
+        let Some((_, Asked::ByClient(wish))) = stage.broker.take_asked().pop() else { panic!("no wish") };
+        let decision = stage.turn(|broker, turn| broker.decide(turn, controller, wish));
+        // Whoever asks leaves, and comes again.
+        stage.turn(|broker, turn| broker.on_closed(turn, CLIENT));
+        stage.turn(|broker, turn| broker.on_opened(turn, CLIENT, (Listener::Client, "10.0.0.9:4000")));
+        decision.map(|decision| controller.on_appended(2, decision)).is_some()
+    };
+    assert_matches!((0..100).position(|_| !is_decided(&mut controller)), Some(17..=34));
+    controller.on_committed(2);
+    assert!(is_decided(&mut controller));
 }
 
 #[test]

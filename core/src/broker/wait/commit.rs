@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use super::Released;
+use super::{Released, room::has_room};
 use crate::{
     broker::api::{Ask, CommitAnswers, Handled},
     ids::*,
@@ -40,9 +40,13 @@ impl CommitWaits {
         version: u64,
         timeout: Duration,
         answers: Box<CommitAnswers>,
-    ) {
+    ) -> Handled {
+        if !has_room(answers.bytes(), self.parked.iter().map(|(.., other)| other.answers.bytes())) {
+            return answers.late.tell(turn, ask);
+        }
         turn.note(Event::RequestParked { request: ask.request, why: WaitReason::MetadataCommit });
         self.parked.park(turn.now.monotonic + timeout, Vec::new(), ParkedChange { ask, version, answers });
+        Handled::Parked
     }
 
     /// Storage has the catalog up to `version`.

@@ -1,7 +1,7 @@
 //! Requests that a coordinator answers later: members that wait for each other (Kafka's `DelayedJoin`), and whoever
 //! waits for what it decided to be committed.
 
-use super::Released;
+use super::{Released, room::has_room};
 use crate::{
     broker::api::{Ask, CommitAnswers, FailedAnswer, Handled, join_group, sync_group},
     coordinator::{COMMIT_PATIENCE, Told},
@@ -35,6 +35,12 @@ pub(in crate::broker) struct DecisionAnswers {
     pub too_large: FailedAnswer,
 }
 
+impl DecisionAnswers {
+    fn bytes(&self) -> usize {
+        self.of_commit.bytes() + self.too_large.frame.len() as usize
+    }
+}
+
 #[derive(Clone, Debug, Default)]
 pub(in crate::broker) struct CoordinatorWaits {
     /// One for each request in hand at most.
@@ -50,6 +56,9 @@ impl CoordinatorWaits {
 
     /// Until as many decisions for it are committed.
     pub fn park_commits(&mut self, turn: &mut Turn<'_>, ask: Ask, left: usize, answers: DecisionAnswers) -> Handled {
+        if !has_room(answers.bytes(), self.parked.values().map(Parked::kept_bytes)) {
+            return answers.of_commit.late.tell(turn, ask);
+        }
         turn.note(Event::RequestParked { request: ask.request, why: WaitReason::Decision });
         let deadline = turn.now.monotonic + COMMIT_PATIENCE;
         let awaited = Awaited::Commits { left, failure: None, answers, deadline };
@@ -113,6 +122,13 @@ impl CoordinatorWaits {
 }
 
 impl Parked {
+    fn kept_bytes(&self) -> usize {
+        match &self.awaited {
+            Awaited::Members => 0,
+            Awaited::Commits { answers, .. } => answers.bytes(),
+        }
+    }
+
     fn deadline(&self) -> Option<Instant> {
         match &self.awaited {
             Awaited::Members => None,

@@ -5,7 +5,10 @@ use std::time::Duration;
 
 use kafka_wire::{DeleteRecordsResponse, delete_records_response::DeleteRecordsPartitionResult};
 
-use super::Released;
+use super::{
+    Released,
+    room::{ROW_BYTES, has_room},
+};
 use crate::{
     broker::{
         Topics,
@@ -58,12 +61,16 @@ impl MovedStart {
 }
 
 impl Deletion {
+    fn kept_bytes(&self) -> usize {
+        self.response.topics.iter().map(|topic| (1 + topic.partitions.len()) * ROW_BYTES).sum()
+    }
+
     fn is_decided(&self, topics: &Topics) -> bool {
         self.moved.iter().all(|moved| moved.outcome(topics).is_some())
     }
 
-    /// The answer; what is not decided is told `undecided`.
-    fn answer(mut self, turn: &mut Turn<'_>, topics: &Topics, undecided: ErrorCode) -> (Ask, Handled) {
+    /// What is not decided is told `undecided`.
+    fn answer(mut self, turn: &mut Turn<'_>, topics: &Topics, undecided: ErrorCode) -> Handled {
         for moved in std::mem::take(&mut self.moved) {
             if let Err(error) = moved.outcome(topics).unwrap_or(Err(undecided))
                 && let Some(row) = row(&mut self.response, moved.place)
@@ -71,14 +78,21 @@ impl Deletion {
                 (row.low_watermark, row.error_code) = (-1, self.ask.refuse(turn, error));
             }
         }
-        let expired = undecided == ErrorCode::RequestTimedOut;
-        turn.note(Event::RequestReleased { request: self.ask.request, expired });
-        (self.ask, self.ask.reply(&self.response))
+        self.ask.reply(&self.response)
+    }
+
+    fn release(self, turn: &mut Turn<'_>, topics: &Topics, undecided: ErrorCode) -> (Ask, Handled) {
+        let (ask, handled) = (self.ask, self.answer(turn, topics, undecided));
+        turn.note(Event::RequestReleased { request: ask.request, expired: undecided == ErrorCode::RequestTimedOut });
+        (ask, handled)
     }
 }
 
 impl DeleteRecordsWaits {
-    pub fn park(&mut self, turn: &mut Turn<'_>, deletion: Deletion, timeout: Duration) -> Handled {
+    pub fn park(&mut self, turn: &mut Turn<'_>, topics: &Topics, deletion: Deletion, timeout: Duration) -> Handled {
+        if !has_room(deletion.kept_bytes(), self.parked.iter().map(|(.., other)| other.kept_bytes())) {
+            return deletion.answer(turn, topics, ErrorCode::RequestTimedOut);
+        }
         turn.note(Event::RequestParked { request: deletion.ask.request, why: WaitReason::LowWatermark });
         self.parked.park(turn.now.monotonic + timeout, Vec::new(), deletion);
         Handled::Parked
@@ -89,19 +103,19 @@ impl DeleteRecordsWaits {
     pub fn on_outcome(&mut self, turn: &mut Turn<'_>, topics: &Topics, outcome: &CommitOutcome) -> Released {
         let has_failed = matches!(outcome, CommitOutcome::Failed { .. });
         let decided = self.parked.take_where(|deletion| has_failed || deletion.is_decided(topics));
-        decided.into_iter().map(|deletion| deletion.answer(turn, topics, ErrorCode::KafkaStorageError)).collect()
+        decided.into_iter().map(|deletion| deletion.release(turn, topics, ErrorCode::KafkaStorageError)).collect()
     }
 
     /// A replica's log begins elsewhere, or another leads.
     pub fn on_touched(&mut self, turn: &mut Turn<'_>, topics: &Topics) -> Released {
         let decided = self.parked.take_where(|deletion| deletion.is_decided(topics));
-        decided.into_iter().map(|deletion| deletion.answer(turn, topics, ErrorCode::KafkaStorageError)).collect()
+        decided.into_iter().map(|deletion| deletion.release(turn, topics, ErrorCode::KafkaStorageError)).collect()
     }
 
     /// The deadline of these is over: what is not decided is REQUEST_TIMED_OUT, and may still happen.
     pub fn expire(&mut self, turn: &mut Turn<'_>, topics: &Topics) -> Released {
         let late = self.parked.expire(turn.now.monotonic);
-        late.into_iter().map(|deletion| deletion.answer(turn, topics, ErrorCode::RequestTimedOut)).collect()
+        late.into_iter().map(|deletion| deletion.release(turn, topics, ErrorCode::RequestTimedOut)).collect()
     }
 
     pub fn next_deadline(&self) -> Option<Instant> {

@@ -9,7 +9,10 @@ use std::time::Duration;
 use bytes::Bytes;
 use kafka_wire::FetchRequest;
 
-use super::{Released, STORAGE_PATIENCE};
+use super::{
+    Released, STORAGE_PATIENCE,
+    room::{ROW_BYTES, has_room},
+};
 use crate::{
     broker::{
         Topics,
@@ -166,12 +169,18 @@ impl FetchWaits {
         }
         // Its session may have gone on while it was loaded.
         let is_overtaken = self.sessions.is_overtaken(fetching.context);
-        if found.is_enough_for(&fetching) || fetching.deadline <= turn.now.monotonic || is_overtaken {
+        let is_over = fetching.deadline <= turn.now.monotonic || is_overtaken;
+        if found.is_enough_for(&fetching) || is_over || !self.has_room_for(&fetching) {
             return self.reply(turn, topics, fetching, found);
         }
         turn.note(Event::RequestParked { request: fetching.ask.request, why: WaitReason::MoreBytes });
         self.park(turn.now.monotonic, topics, fetching);
         Handled::Parked
+    }
+
+    fn has_room_for(&self, fetching: &Fetching) -> bool {
+        let kept_bytes = |fetching: &Fetching| fetching.partitions.len() * ROW_BYTES;
+        has_room(kept_bytes(fetching), self.parked.iter().map(|(.., other)| kept_bytes(other)))
     }
 
     /// Something happened to these partitions: records, a new start, their end.

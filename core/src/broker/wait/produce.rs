@@ -1,6 +1,9 @@
 //! Produces that wait for the high watermark or for storage (Kafka's `DelayedProduce`).
 
-use super::{Released, STORAGE_PATIENCE};
+use super::{
+    Released, STORAGE_PATIENCE,
+    room::{ROW_BYTES, has_room},
+};
 use crate::{
     broker::{
         Topics,
@@ -75,6 +78,14 @@ impl AppendAnswer {
 }
 
 impl ParkedProduce {
+    fn kept_bytes(&self) -> usize {
+        ROW_BYTES
+            * match &self.answer {
+                AppendAnswer::Produce(answer) => answer.rows(),
+                AppendAnswer::Markers(answer) => answer.rows(),
+            }
+    }
+
     /// Takes off what has happened. True if nothing is left to wait for.
     fn settle(&mut self, turn: &mut Turn<'_>, topics: &Topics) -> bool {
         let Self { ask, is_all, answer, awaited } = self;
@@ -117,6 +128,9 @@ impl ProduceWaits {
     ) -> Handled {
         if produce.settle(turn, topics) {
             return produce.answer.reply(produce.ask);
+        }
+        if !has_room(produce.kept_bytes(), self.parked.iter().map(|(.., other)| other.kept_bytes())) {
+            return produce.fail(turn, ErrorCode::RequestTimedOut).1;
         }
         // Kafka has written before its time-out begins: without followers, no time at all is enough there.
         let has_followers = |of: &Awaited| topics.catalog.placed(of.id).is_some_and(|placed| placed.in_sync.len() > 1);

@@ -3,6 +3,11 @@
 use super::{NamedPartition, Status, Transaction, TransactionCoordinator, TransactionalId, init::EPOCH_MAX};
 use crate::{error::ErrorCode, ids::*, time::Now};
 
+/// P3: of the transactions of one coordinator together. Four bytes add one, which takes sixty until its transaction has ended.
+const PARTITIONS_MAX: usize = 100_000;
+/// So many any transaction may have: those that have many cannot lock it out.
+const PARTITIONS_FREE: usize = 8;
+
 /// Who adds partitions.
 #[derive(Clone, Copy, Debug)]
 pub struct Adding {
@@ -17,8 +22,8 @@ impl TransactionCoordinator {
     /// The request is told `Stored` once they are committed.
     ///
     /// # Errors
-    /// `InvalidProducerIdMapping`, `ProducerFenced`; `ConcurrentTransactions` while the transaction before is being ended, and where
-    /// the request has added to this one already.
+    /// `InvalidProducerIdMapping`, `ProducerFenced`; `ConcurrentTransactions` while the transaction before is being ended, where
+    /// the request has added to this one already, and while there is no room for so many.
     pub fn add_partitions(
         &mut self,
         now: Now,
@@ -44,12 +49,23 @@ impl TransactionCoordinator {
             self.wait_for(request);
             return Ok(());
         }
+        if !self.has_room_for(known, &value) {
+            return Err(ErrorCode::ConcurrentTransactions);
+        }
         (value.status, value.updated, value.client_version) = (Status::Ongoing, now.wall, client_version);
         if !is_ongoing {
             value.started = now.wall;
         }
         self.decide(id, Some(value), Some(request));
         Ok(())
+    }
+
+    /// One request may add to many transactions before any of that is appended.
+    fn has_room_for(&self, before: &Transaction, after: &Transaction) -> bool {
+        let unappended = self.decisions.iter().flat_map(|decision| &decision.records).flat_map(|record| &record.value);
+        let others = self.decided().partitions() - before.partitions.len();
+        let all = unappended.chain([after]).map(|value| value.partitions.len());
+        after.partitions.len() <= PARTITIONS_FREE || others + all.sum::<usize>() <= PARTITIONS_MAX
     }
 
     /// Whether a partition is in the transaction, as a leader wants to know before it takes the first batch (T02).

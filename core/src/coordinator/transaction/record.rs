@@ -89,23 +89,32 @@ pub struct TransactionRecord {
 
 /// By transactional id.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Transactions(SortedMap<TransactionalId, Transaction>);
+pub struct Transactions {
+    by_id: SortedMap<TransactionalId, Transaction>,
+    /// Of all of them together.
+    partitions: usize,
+}
 
 impl Transactions {
     pub fn get(&self, id: &str) -> Option<&Transaction> {
-        self.0.get(id)
+        self.by_id.get(id)
     }
 
     pub fn iter(&self) -> impl Iterator<Item = (&TransactionalId, &Transaction)> {
-        self.0.iter()
+        self.by_id.iter()
     }
 
     pub fn len(&self) -> usize {
-        self.0.len()
+        self.by_id.len()
+    }
+
+    /// How many all transactions have together.
+    pub fn partitions(&self) -> usize {
+        self.partitions
     }
 
     pub fn is_empty(&self) -> bool {
-        self.0.is_empty()
+        self.by_id.is_empty()
     }
 }
 
@@ -114,10 +123,12 @@ impl Decided for Transactions {
     type After = ();
 
     fn apply(&mut self, TransactionRecord { id, value }: &TransactionRecord, _: Offset) {
-        match value {
-            Some(value) => self.0.insert(Arc::clone(id), value.clone()),
-            None => self.0.remove(id),
+        let before = match value {
+            Some(value) => self.by_id.insert(Arc::clone(id), value.clone()),
+            None => self.by_id.remove(id),
         };
+        self.partitions += value.as_ref().map_or(0, |value| value.partitions.len());
+        self.partitions -= before.map_or(0, |before| before.partitions.len());
     }
 }
 

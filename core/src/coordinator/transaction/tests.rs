@@ -443,3 +443,39 @@ fn one_id_too_many_takes_the_place_of_the_longest_idle_and_of_none_in_a_transact
     let kept = bench.coordinator.committed();
     assert_eq!((kept.len(), kept.get("3").is_some(), kept.get("7").is_some()), (IDS_MAX, true, false));
 }
+
+/// P3.
+#[test]
+fn transactions_have_so_many_partitions_together_and_each_a_few() {
+    let mut bench = Bench::new();
+    let pay = bench.init(None).unwrap();
+    for id in ["a", "b", "c"] {
+        let initializing = Initializing { request: bench.request(), timeout_ms: 60_000, expected: None };
+        bench.coordinator.init_producer_id(bench.now, &id.into(), initializing, &mut || Ok(pay.0)).unwrap();
+    }
+    bench.commit();
+    let add = |bench: &mut Bench, id: &str, partitions: i32| {
+        let adding = Adding { request: bench.request(), producer_id: pay.0, epoch: pay.1, client_version: 0 };
+        bench.coordinator.add_partitions(
+            bench.now,
+            &id.into(),
+            adding,
+            (0..partitions).map(|index| ("t".into(), index)),
+        )
+    };
+    let full = Err(ErrorCode::ConcurrentTransactions);
+    assert_eq!(
+        [add(&mut bench, "pay", 60_000), add(&mut bench, "a", 40_001)],
+        [Ok(()), full],
+        "nothing is appended yet"
+    );
+    bench.commit();
+    for (id, partitions, told) in [("a", 39_000, Ok(())), ("a", 40_000, Ok(())), ("b", 9, full), ("b", 8, Ok(()))] {
+        assert_eq!(add(&mut bench, id, partitions), told, "{id}: {partitions}");
+        bench.commit();
+    }
+    bench.end(pay, true, false).unwrap();
+    assert_eq!(add(&mut bench, "c", 9), full, "they are kept until they have their markers");
+    bench.mark();
+    assert_eq!(add(&mut bench, "c", 59_992), Ok(()));
+}
