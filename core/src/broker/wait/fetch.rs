@@ -165,7 +165,10 @@ impl FetchWaits {
         let found = topics.read_all(turn.now.monotonic, &fetching);
         topics.note_positions(turn, &fetching, &found);
         if !found.cold.is_empty() {
-            return self.load(turn, topics, fetching, found);
+            return match self.has_room_for(&fetching) {
+                true => self.load(turn, topics, fetching, found),
+                false => self.reply(turn, topics, fetching, found),
+            };
         }
         // Its session may have gone on while it was loaded.
         let is_overtaken = self.sessions.is_overtaken(fetching.context);
@@ -180,7 +183,11 @@ impl FetchWaits {
 
     fn has_room_for(&self, fetching: &Fetching) -> bool {
         let kept_bytes = |fetching: &Fetching| fetching.partitions.len() * ROW_BYTES;
-        has_room(kept_bytes(fetching), self.parked.iter().map(|(.., other)| kept_bytes(other)))
+        has_room(kept_bytes(fetching), self.all().map(kept_bytes))
+    }
+
+    fn all(&self) -> impl Iterator<Item = &Fetching> {
+        self.parked.iter().map(|(.., fetching)| fetching).chain(self.cold.iter().map(|(.., cold)| &cold.fetching))
     }
 
     /// Something happened to these partitions: records, a new start, their end.
@@ -259,8 +266,7 @@ impl FetchWaits {
     }
 
     pub fn requests(&self) -> impl Iterator<Item = RequestId> {
-        let cold = self.cold.iter().map(|(.., cold)| cold.fetching.ask.request);
-        self.parked.iter().map(|(.., fetching)| fetching.ask.request).chain(cold)
+        self.all().map(|fetching| fetching.ask.request)
     }
 
     /// How many sessions there are, and with how many partitions.
@@ -280,9 +286,7 @@ impl FetchWaits {
 
     /// How many of them are of brokers that follow.
     pub fn replicas(&self) -> usize {
-        let all =
-            self.parked.iter().map(|(.., fetching)| fetching).chain(self.cold.iter().map(|(.., cold)| &cold.fetching));
-        all.filter(|fetching| matches!(fetching.reader, Reader::Replica { .. })).count()
+        self.all().filter(|fetching| matches!(fetching.reader, Reader::Replica { .. })).count()
     }
 
     fn park(&mut self, now: Instant, topics: &Topics, fetching: Fetching) {

@@ -11,6 +11,7 @@ use kafka_wire::{ListOffsetsResponse, list_offsets_response::ListOffsetsPartitio
 
 use super::{
     Released,
+    room::{ROW_BYTES, has_room},
     unpacking::{Share, Unpacking, UnpackingWaits},
 };
 use crate::{
@@ -79,6 +80,10 @@ impl OffsetSearch {
         Self { ask, deadline: turn.now.monotonic + timeout, response, sought, loading: None, loaded: None }
     }
 
+    pub(super) fn kept_bytes(&self) -> usize {
+        self.response.topics.iter().map(|topic| (1 + topic.partitions.len()) * ROW_BYTES).sum()
+    }
+
     /// Searches as far as memory and the share go. Gives the load that is needed next, if that is what stops it.
     fn advance(&mut self, turn: &mut Turn<'_>, topics: &mut Topics, share: &mut Share) -> Option<IoId> {
         while let Some(first) = self.sought.front().copied().filter(|_| !share.is_spent()) {
@@ -135,7 +140,9 @@ impl ListOffsetsWaits {
         unpacking: &mut UnpackingWaits,
         mut search: OffsetSearch,
     ) -> Handled {
-        if search.deadline <= turn.now.monotonic {
+        let others = self.parked.iter().map(|(.., other)| other).chain(unpacking.searches());
+        if search.deadline <= turn.now.monotonic || !has_room(search.kept_bytes(), others.map(OffsetSearch::kept_bytes))
+        {
             return search.answer(turn);
         }
         let Some(io) = search.advance(turn, topics, &mut unpacking.share) else {

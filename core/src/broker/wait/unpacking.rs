@@ -154,6 +154,12 @@ impl UnpackingWaits {
         self.connections.contains(&connection)
     }
 
+    pub(super) fn searches(&self) -> impl Iterator<Item = &OffsetSearch> {
+        self.line
+            .iter()
+            .filter_map(|unpacking| if let Unpacking::Search(search) = unpacking { Some(search) } else { None })
+    }
+
     pub fn asks(&self) -> impl Iterator<Item = Ask> {
         self.line.iter().map(Unpacking::ask)
     }

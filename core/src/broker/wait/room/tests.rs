@@ -4,6 +4,7 @@ use bytes::BytesMut;
 use kafka_wire::{
     delete_records_request::{DeleteRecordsPartition, DeleteRecordsTopic},
     fetch_request::{FetchPartition, FetchTopic},
+    list_offsets_request::{ListOffsetsPartition, ListOffsetsTopic},
     offset_commit_request::{OffsetCommitRequestPartition, OffsetCommitRequestTopic},
     produce_request::{PartitionProduceData, TopicProduceData},
     write_txn_markers_request::{WritableTxnMarker, WritableTxnMarkerTopic},
@@ -17,6 +18,7 @@ use crate::{
         groups::Groups,
         handlers,
         tests::{Asked, TestBroker, batch, with},
+        wait::unpacking::Share,
     },
     config::topic::OFFSETS_TOPIC,
     error::ErrorCode,
@@ -114,6 +116,12 @@ fn one_request_writes_so_many_markers_only() {
     assert_eq!(errors(&catch_up(&mut broker, topic)[0])[49_999..], [0, TIMED_OUT]);
 }
 
+fn fetch(broker: &mut TestBroker, request: &FetchRequest) -> Asked {
+    broker.ask_with_waits((Api::Fetch, 4), request, |topics, turn, ask, request, waits| {
+        waits.fetch.on_fetch(turn, topics, ask, request)
+    })
+}
+
 #[test]
 fn a_fetch_that_finds_no_room_is_told_what_there_is() {
     let mut broker = TestBroker::new();
@@ -123,13 +131,50 @@ fn a_fetch_that_finds_no_room_is_told_what_there_is() {
     let request = with(|request: &mut FetchRequest| {
         (request.replica_id, request.min_bytes, request.max_wait_ms, request.topics) = (-1, 1, 500, vec![topic]);
     });
-    let (waiting, told) = until_full(|| {
-        broker.ask_with_waits((Api::Fetch, 4), &request, |topics, turn, ask, request, waits| {
-            waits.fetch.on_fetch(turn, topics, ask, request)
-        })
-    });
+    let (waiting, told) = until_full(|| fetch(&mut broker, &request));
     assert_eq!((waiting, told.answer::<FetchResponse>().responses[0].partitions.len()), (128, 4_096));
     assert_eq!(broker.refused(), []);
+}
+
+/// Of one partition, `t-0`, whose first record has to be loaded.
+fn cold() -> TestBroker {
+    let mut broker = TestBroker::cold();
+    let topic = broker.with_topic("t", 1, &[("segment.bytes", "100")]);
+    [[1, 2], [3, 4]].iter().for_each(|times| broker.append(topic, 0, times));
+    broker
+}
+
+#[test]
+fn a_fetch_that_finds_no_room_has_nothing_loaded() {
+    let mut broker = cold();
+    let asked =
+        |index| with(|asked: &mut FetchPartition| (asked.partition, asked.partition_max_bytes) = (index, 1_000));
+    let topic =
+        with(|topic: &mut FetchTopic| (topic.topic, topic.partitions) = ("t".into(), (0..65_536).map(asked).collect()));
+    let request = with(|request: &mut FetchRequest| (request.replica_id, request.topics) = (-1, vec![topic]));
+    let (waiting, told) = until_full(|| fetch(&mut broker, &request));
+    let told = &told.answer::<FetchResponse>().responses[0].partitions[0];
+    assert_eq!((waiting, told.error_code, told.high_watermark, told.records.as_deref()), (8, 0, 4, Some(&[][..])));
+}
+
+#[test]
+fn searches_that_wait_for_a_load_or_for_their_turn_share_their_room() {
+    let mut broker = cold();
+    let asked = |index| with(|asked: &mut ListOffsetsPartition| (asked.partition_index, asked.timestamp) = (index, 2));
+    let topic = with(|topic: &mut ListOffsetsTopic| {
+        (topic.name, topic.partitions) = ("t".into(), (0..65_535).map(asked).collect())
+    });
+    let request = with(|request: &mut ListOffsetsRequest| (request.replica_id, request.topics) = (-1, vec![topic]));
+    let search = |broker: &mut TestBroker| {
+        broker.ask_with_waits((Api::ListOffsets, 1), &request, |topics, turn, ask, request, waits| {
+            topics.on_list_offsets(turn, ask, request, waits)
+        })
+    };
+    assert!((0..3).all(|_| search(&mut broker).is_parked()));
+    broker.waits.unpacking.share = Share::Spent(broker.now.monotonic);
+    let (waiting, refused) = until_full(|| search(&mut broker));
+    assert_eq!((broker.waits.list_offsets.len(), waiting), (3, 5));
+    assert_eq!(refused.answer::<ListOffsetsResponse>().topics[0].partitions[0].error_code, TIMED_OUT);
 }
 
 #[test]
