@@ -105,7 +105,7 @@ fn markers_that_find_no_room_are_each_told_in_their_place() {
         [&[("t", vec![1, 0]), ("t", vec![0])], &[], &[("none", vec![0; 100_000]), ("t", vec![0, 1])]];
     let (waiting, refused) = until_full(|| markers(&mut broker, &mut groups, &named));
     let told = [vec![unknown, TIMED_OUT, TIMED_OUT], vec![unknown; 100_000], vec![TIMED_OUT, unknown]];
-    assert_eq!((waiting, errors(&refused)), (5, told.concat()));
+    assert_eq!((waiting, errors(&refused)), (6, told.concat()));
 }
 
 #[test]
@@ -214,7 +214,7 @@ fn a_change_of_the_catalog_that_finds_no_room_is_late() {
             waits.commit.park(turn, ask, version, timeout, answers)
         })
     });
-    assert_eq!((waiting, refused.answer::<SyncGroupResponse>().error_code), (21, TIMED_OUT));
+    assert_eq!((waiting, refused.answer::<SyncGroupResponse>().error_code), (22, TIMED_OUT));
 }
 
 /// The coordinators of as many partitions, whose logs commit when storage does.
@@ -268,7 +268,7 @@ fn a_coordinator_keeps_so_many_answers_only() {
     let mut stage = Coordinating::new(1);
     // Four answers of a megabyte for each.
     let (waiting, refused) = until_full(|| stage.commit("g", 1, &vec!["x".repeat(25_000); 40]));
-    assert_eq!((waiting, is_unavailable(&refused)), (16, true));
+    assert_eq!((waiting, is_unavailable(&refused)), (17, true));
     assert!(stage.commit("g", 1, &[]).is_parked());
 }
 
