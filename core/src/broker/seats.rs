@@ -38,6 +38,8 @@ use crate::{
 /// is stuck does not stop the others.
 const UNCOMMITTED_BYTES_MAX: usize = 16 * 1024 * 1024;
 const ALL_UNCOMMITTED_BYTES_MAX: usize = 8 * UNCOMMITTED_BYTES_MAX;
+/// About what a record takes as a value, beside its bytes. Not `size_of`, which is another in wasm (P5).
+const RECORD_VALUE_BYTES: usize = 256;
 
 #[derive(Clone, Debug)]
 struct Seat<S: Shard> {
@@ -361,7 +363,7 @@ fn append<S: Shard>(
     if batches.len() > 1 && S::is_indivisible(decision) {
         return Err(ErrorCode::MessageTooLarge);
     }
-    let bytes = size_of_val(&*decision.records) + batches.iter().map(Batch::size).sum::<usize>();
+    let bytes = decision.records.len() * RECORD_VALUE_BYTES + batches.iter().map(Batch::size).sum::<usize>();
     let request = request.unwrap_or_else(|| turn.next_request());
     for batch in batches {
         let appended = partition

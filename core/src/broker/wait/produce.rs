@@ -79,11 +79,10 @@ impl AppendAnswer {
 
 impl ParkedProduce {
     fn kept_bytes(&self) -> usize {
-        ROW_BYTES
-            * match &self.answer {
-                AppendAnswer::Produce(answer) => answer.rows(),
-                AppendAnswer::Markers(answer) => answer.rows(),
-            }
+        match &self.answer {
+            AppendAnswer::Produce(answer) => answer.rows() * ROW_BYTES,
+            AppendAnswer::Markers(answer) => answer.rows() * ROW_BYTES,
+        }
     }
 
     /// Takes off what has happened. True if nothing is left to wait for.
