@@ -182,7 +182,7 @@ async fn who_does_not_take_answers_is_read_no_further() {
 #[wasm_bindgen_test]
 async fn who_takes_nothing_at_all_is_given_up() {
     let (server, wire) = connected().await;
-    let piece = Bytes::from(vec![0; 60 << 20]);
+    let piece = Bytes::from(vec![0; 64 << 20]);
     for _ in 0..5 {
         server.transport.write(FIRST, piece.clone().into());
     }
@@ -341,7 +341,7 @@ async fn a_large_part_leaves_the_instance_in_pieces() {
 /// P3.
 #[wasm_bindgen_test]
 async fn where_all_wires_together_hold_too_much_those_that_hold_most_are_given_up() {
-    let log = Bytes::from(vec![0; 64 << 20]);
+    let log = Bytes::from(vec![0; 60 << 20]);
     let written = |part: Bytes| {
         let (near, far) = Wire::pair("page", "broker-1");
         far.write(part);
