@@ -318,7 +318,7 @@ fn a_controller_whose_log_commits_nothing_keeps_so_many_answers_only() {
         stage.turn(|broker, turn| broker.on_opened(turn, CLIENT, (Listener::Client, "10.0.0.9:4000")));
         decision.map(|decision| controller.on_appended(2, decision)).is_some()
     };
-    assert_matches!((0..100).position(|_| !is_decided(&mut controller)), Some(17..=34));
+    assert_eq!((0..100).position(|_| !is_decided(&mut controller)), Some(34));
     controller.on_committed(2);
     assert!(is_decided(&mut controller));
 }
