@@ -86,7 +86,7 @@ pub struct Log {
     pub(super) swap: Option<Swap>,
     /// How often it became another log than a longer one: by that, or by losing its end. What is being loaded may be of the one before.
     pub(super) rewrites: u32,
-    /// `partition.metadata` is on storage. Until it is every append brings it along.
+    /// `partition.metadata` is on storage. Until it is, the first of `pending` has it with it: those behind are taken back with that one.
     pub(super) has_metadata: bool,
 }
 
@@ -296,7 +296,7 @@ impl Log {
     pub(crate) fn append_placed(&mut self, turn: &mut Turn<'_>, dir: &mut LogDir, config: &TopicConfig, batch: &Batch) {
         let header = *batch.header();
         let mut ops = Vec::with_capacity(4);
-        if !self.has_metadata {
+        if !self.has_metadata && self.pending.is_empty() {
             ops.push(checkpoint::metadata_document(&self.dir, self.id.topic));
         }
         let mut pending =

@@ -1,12 +1,16 @@
 //! A dir by itself: what is one commit, what waits for what, and how it comes back from a full disk.
 
 use super::*;
-use crate::log::{
-    OpenLog, Opened,
-    read::ColdRange,
-    tests::{
-        disk::Disk,
-        world::{Fault, World},
+use crate::{
+    config::TopicConfig,
+    ids::TopicId,
+    log::{
+        Log, OpenLog, Opened, Origin, checkpoint,
+        read::ColdRange,
+        tests::{
+            disk::Disk,
+            world::{Fault, World, batch},
+        },
     },
 };
 
@@ -74,6 +78,22 @@ fn a_barrier_holds_though_nothing_stood_behind_it_when_a_commit_was_issued() {
     dir.enqueue([put("third", 1)], None, false);
     step(&mut dir, &mut world);
     assert_eq!(commit_of(&mut world), (vec![put("second", 1)], true));
+}
+
+#[test]
+fn a_new_log_names_its_topic_once_and_again_where_that_was_taken_back() {
+    let (mut dir, mut world) = new_dir(Disk::default());
+    let id = TopicPartition { topic: TopicId([1; 16]), partition: 0 };
+    let mut log = Log::create(&mut world.turn(), &mut dir, id, "a");
+    for _ in 0..2 {
+        for _ in 0..3 {
+            let batch = (batch(1, 1, world.now.wall), Origin::Coordinator);
+            log.append(&mut world.turn(), &mut dir, &TopicConfig::default(), 0, batch).unwrap();
+        }
+        let (ops, document) = (std::mem::take(dir.back()).ops, checkpoint::metadata_document("a-0", id.topic));
+        assert_eq!(ops.iter().filter(|op| **op == document).count(), 1);
+        log.take_back(&mut world.turn(), &mut dir);
+    }
 }
 
 #[test]
