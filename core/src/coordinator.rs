@@ -11,11 +11,11 @@
 mod consumers;
 mod deadlines;
 pub mod group;
-pub mod kept;
 mod load;
 mod migration;
 pub mod offsets;
 mod recorded;
+mod room;
 mod shard;
 #[cfg(test)]
 mod tests;
@@ -27,6 +27,7 @@ use std::{collections::VecDeque, sync::Arc, time::Duration};
 use self::{
     deadlines::Deadlines,
     group::{classic::Stored, consumer::Sessions},
+    room::Room,
 };
 pub use self::{
     group::classic::Classic,
@@ -114,6 +115,7 @@ pub struct Coordinator {
     /// Exactly the groups of the consumer protocol, whose state is all in the records.
     sessions: SortedMap<GroupId, Sessions>,
     deadlines: Deadlines,
+    room: Room,
     /// What members wait for of what is appended, in its order, and until when. Other requests have their deadline in the broker.
     awaited: VecDeque<(Instant, Due)>,
     /// When offsets are looked through for those that are kept for too long.
@@ -131,6 +133,7 @@ impl Coordinator {
             classics: SortedMap::new(),
             sessions: SortedMap::new(),
             deadlines: Deadlines::default(),
+            room: Room::default(),
             awaited: VecDeque::new(),
             retention_at: now.monotonic + options.retention_check,
             out: Outbox::default(),
@@ -161,7 +164,7 @@ impl Coordinator {
             self.classics.insert(Arc::clone(id), group);
             self.sessions.remove(id);
         }
-        self.reschedule(id);
+        self.on_changed(id);
     }
 
     /// The log did not take these records: who was to come or go has not, and a group is there, of the kind that it was.
@@ -232,17 +235,19 @@ impl Coordinator {
             let record = OffsetsRecord::GroupMetadata { group: Arc::clone(id), value: Some(value) };
             self.decisions.push(Decision::new(vec![record], Due::Classic(Arc::clone(id), then)));
         }
-        self.reschedule(id);
+        self.on_changed(id);
         result
     }
 
-    fn reschedule(&mut self, id: &GroupId) {
+    /// What follows from any change of a group: when it has something to do, and what it takes.
+    fn on_changed(&mut self, id: &GroupId) {
+        self.weigh_classic(id);
         let classic = self.classics.get(id).and_then(Classic::next_deadline);
         let consumer = self.sessions.get(id).and_then(Sessions::next_deadline);
         self.deadlines.set(id, sooner(classic, consumer));
     }
 
-    fn has_room(&self) -> bool {
+    fn has_room_for_group(&self) -> bool {
         self.classics.len() + self.sessions.len() < GROUPS_MAX
     }
 }

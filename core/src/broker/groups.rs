@@ -14,11 +14,6 @@ use crate::{
     wire::Api,
 };
 
-/// Of the `kept_bytes` of all its coordinators together (P3).
-const METADATA_BYTES_MAX: usize = 64 * 1024 * 1024;
-/// So much a member may always have: nobody counts for it, and those that have much cannot lock it out.
-pub(super) const METADATA_BYTES_FREE: usize = 4 * 1024;
-
 /// The coordinators of groups that this broker is.
 pub type Groups = Seats<Coordinator>;
 
@@ -46,20 +41,19 @@ impl Groups {
         }
     }
 
-    /// Whether this member of this group may say so many bytes of itself, in place of what it has said before.
+    /// The group's coordinator, for a request by which it may keep more: all of this broker share one room.
     ///
     /// # Errors
-    /// `GroupMaxSizeReached`.
-    pub(super) fn check_room_for(&self, bytes: usize, member: (&str, &str)) -> Result<(), ErrorCode> {
-        if bytes <= METADATA_BYTES_FREE {
-            return Ok(());
-        }
-        let kept = self.coordinators().map(|(_, coordinator)| coordinator.kept_bytes(member));
-        if kept.fold(bytes, usize::saturating_add) > METADATA_BYTES_MAX {
-            Err(ErrorCode::GroupMaxSizeReached)
-        } else {
-            Ok(())
-        }
+    /// Those of `coordinator`.
+    pub(super) fn coordinator_with_room(
+        &mut self,
+        topics: &Topics,
+        group: &str,
+    ) -> Result<&mut Coordinator, ErrorCode> {
+        let all_bytes = self.coordinators().map(|(_, coordinator)| coordinator.kept_bytes()).sum();
+        let coordinator = self.coordinator(topics, group)?;
+        coordinator.share_room(all_bytes);
+        Ok(coordinator)
     }
 
     /// What became of a request, and of others by it.
@@ -143,11 +137,16 @@ mod tests {
     }
 
     #[test]
-    fn long_ids_count_towards_what_a_broker_keeps() {
+    fn its_coordinators_share_one_room_in_which_long_ids_count() {
         // P3
         let (mut broker, mut groups) = (TestBroker::new(), Groups::default());
-        let id = TopicPartition { topic: broker.with_topic(OFFSETS_TOPIC, 1, &[]), partition: 0 };
-        broker.turn(|topics, turn| groups.on_touched(turn, topics, id));
+        let topic = broker.with_topic(OFFSETS_TOPIC, 2, &[]);
+        let touch = |broker: &mut TestBroker, groups: &mut Groups| {
+            for partition in 0..2 {
+                broker.turn(|topics, turn| groups.on_touched(turn, topics, TopicPartition { topic, partition }));
+            }
+        };
+        touch(&mut broker, &mut groups);
         broker.with_topic("t", 200, &[]);
         let long = |number: usize| format!("{number:030000}");
         let mut commit = |group: String| {
@@ -163,28 +162,29 @@ mod tests {
                 handled
             });
             broker.commit();
-            broker.turn(|topics, turn| groups.on_touched(turn, topics, id));
+            touch(&mut broker, &mut groups);
             (!asked.is_parked())
                 .then(|| asked.answer::<kafka_wire::OffsetCommitResponse>().topics[0].partitions[0].error_code)
         };
         let refused = (0..20).find_map(|number| Some((number, commit(long(number))?)));
-        assert_eq!(refused, Some((11, ErrorCode::InvalidCommitOffsetSize.code())));
-        assert_eq!([long(0), "g".repeat(256)].map(commit), [None; 2], "neither adds anything");
+        assert_eq!(refused, Some((16, ErrorCode::InvalidCommitOffsetSize.code())));
+        assert_eq!([long(0), "g".repeat(256)].map(commit), [None; 2], "one is there, and one is small");
 
-        // 1.67 MB are left, and an id that is given out begins with the client's.
+        // 3.7 MB are left for new groups, and an id that is given out begins with the client's.
         let mut request = kafka_wire::JoinGroupRequest::default();
-        (request.group_id, request.protocol_type, request.session_timeout_ms) = ("g".into(), "p".into(), 10_000);
+        (request.protocol_type, request.session_timeout_ms) = ("p".into(), 10_000);
         request.protocols.push(Default::default());
-        let refused = (0..100).position(|number| {
+        let refused = (0..200).position(|number| {
+            request.group_id = number.to_string().into();
             let asked = broker.ask((Api::JoinGroup, 5), &request, |topics, turn, ask, request| {
                 groups.on_join_group(turn, topics, ask, (request, Sender::of(Some(&long(number)), [0; 4].into())))
             });
             asked.answer::<kafka_wire::JoinGroupResponse>().error_code == ErrorCode::GroupMaxSizeReached.code()
         });
-        assert_eq!(refused, Some(55));
+        assert_eq!(refused, Some(119));
 
         let mut request = kafka_wire::ConsumerGroupHeartbeatRequest::default();
-        (request.group_id, request.member_id, request.rebalance_timeout_ms) = ("h".into(), long(0).into(), 1);
+        (request.group_id, request.member_id, request.rebalance_timeout_ms) = (long(99).into(), long(0).into(), 1);
         (request.subscribed_topic_names, request.topic_partitions) = (Some(Vec::new()), Some(Vec::new()));
         let asked = broker.ask((Api::ConsumerGroupHeartbeat, 1), &request, |topics, turn, ask, request| {
             groups.on_consumer_group_heartbeat(turn, topics, ask, (request, Sender::of(None, [0; 4].into())))

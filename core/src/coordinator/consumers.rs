@@ -55,6 +55,9 @@ impl Coordinator {
         let (decided, beaten) = heartbeat((id, group), beating, topics, self.has_news(id, topics))?;
         // Who sees the group in the records that are about to be appended has it as its members are told.
         let after = (!decided.is_empty() || !records.is_empty()).then(|| group.after(&decided));
+        if after.as_ref().is_some_and(|after| !self.has_room_to_become(id, after)) {
+            return Err(Refusal::new(ErrorCode::GroupMaxSizeReached, "This broker's groups have no room for more."));
+        }
         if let Some(mut classic) = self.classics.remove(id) {
             classic.reject_all(ErrorCode::RebalanceInProgress, &mut self.out);
         }
@@ -90,7 +93,7 @@ impl Coordinator {
             }
             sessions.keep_to(now.monotonic, group);
         }
-        self.reschedule(id);
+        self.on_changed(id);
     }
 
     /// It is a consumer group from here on.
@@ -111,7 +114,7 @@ impl Coordinator {
         if let Some(sessions) = self.sessions.get_mut(id) {
             act(sessions);
         }
-        self.reschedule(id);
+        self.on_changed(id);
     }
 
     /// A group of the classic protocol becomes one of the consumer protocol only for somebody who joins.
@@ -120,7 +123,7 @@ impl Coordinator {
         match self.classics.get(id) {
             Some(_) if epoch != 0 => not_found(format!("Group {id} is not a consumer group.")),
             None if !self.sessions.contains_key(id) && epoch != 0 => not_found(format!("Group {id} not found.")),
-            None if !self.sessions.contains_key(id) && !self.has_room() => {
+            None if !self.sessions.contains_key(id) && !self.has_room_for_group() => {
                 let why = "This coordinator has as many groups as it can keep.";
                 Err(Refusal::new(ErrorCode::GroupMaxSizeReached, why))
             }

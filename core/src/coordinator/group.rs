@@ -37,9 +37,10 @@ impl Coordinator {
         let (member, is_consumed) = (joining.member.clone(), self.is_consumed(id));
         let refused = match is_consumed || self.classics.contains_key(id) {
             _ if !range.contains(&joining.session_timeout) => Some(ErrorCode::InvalidSessionTimeout),
+            _ if !is_consumed && !self.has_room_to_join(id, &joining) => Some(ErrorCode::GroupMaxSizeReached),
             true => None,
             false if member.is_some() => Some(ErrorCode::UnknownMemberId),
-            false if !self.has_room() => Some(ErrorCode::GroupMaxSizeReached),
+            false if !self.has_room_for_group() => Some(ErrorCode::GroupMaxSizeReached),
             false => {
                 self.create_classic(now, id);
                 None
@@ -66,9 +67,14 @@ impl Coordinator {
 
     /// SyncGroup. The answer is in `take_told`, now or when the leader's assignment is committed.
     pub fn sync(&mut self, now: Now, topics: &dyn TopicView, id: &GroupId, syncing: Syncing) {
-        if self.classics.contains_key(id) {
-            self.with_classic(id, |group, _, out| group.sync(syncing, out));
-        } else if let Err(error) = self.sync_consumers(now, topics, id, &syncing) {
+        let synced = match self.classics.contains_key(id) {
+            true if self.has_room_to_assign(id, &syncing) => {
+                return self.with_classic(id, |group, _, out| group.sync(syncing, out));
+            }
+            true => Err(ErrorCode::GroupMaxSizeReached),
+            false => self.sync_consumers(now, topics, id, &syncing),
+        };
+        if let Err(error) = synced {
             self.out.told.push((syncing.request, Told::Synced(Err(error))));
         }
     }
@@ -145,7 +151,7 @@ impl Coordinator {
         }
         self.classics.remove(id);
         self.sessions.remove(id);
-        self.reschedule(id);
+        self.on_changed(id);
     }
 }
 

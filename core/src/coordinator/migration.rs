@@ -26,6 +26,7 @@ impl Coordinator {
         let holder = joining.instance.as_ref().and_then(|instance| group.instance(instance));
         let is_last = |holder: &&MemberId| {
             joining.member.is_none()
+                && self.has_room_to_join(id, &joining)
                 && group.members.iter().all(|(id, member)| member.classic().is_some() != (id == *holder))
         };
         let decided = if holder.is_none() && !group.members.contains_key(&member) && !self.has_room_in(group) {
@@ -40,9 +41,14 @@ impl Coordinator {
         } else {
             join((id, group), (&member, &joining), topics, self.has_news(id, topics))
         };
-        match decided {
-            Ok((records, joined)) => {
-                let after = group.after(&records);
+        let fitting = decided.and_then(|(records, joined)| {
+            let after = group.after(&records);
+            self.has_room_to_become(id, &after)
+                .then_some((after, records, joined))
+                .ok_or(ErrorCode::GroupMaxSizeReached)
+        });
+        match fitting {
+            Ok((after, records, joined)) => {
                 self.see_member(now, topics, (id, Some(&after)), &member);
                 self.decisions.push(Decision::new(records, Due::Told(joining.request, Told::Joined(joined))));
             }
@@ -137,7 +143,7 @@ impl Coordinator {
         }
         self.sessions.remove(id);
         self.classics.insert(Arc::clone(id), classic);
-        self.reschedule(id);
+        self.on_changed(id);
         records.push(OffsetsRecord::GroupMetadata { group: Arc::clone(id), value: Some(value) });
         Some(records)
     }

@@ -58,14 +58,14 @@ impl Coordinator {
     ) -> Result<Vec<Result<(), ErrorCode>>, ErrorCode> {
         let Committing { request, member, instance, generation, producer, .. } = committing;
         let bytes = offsets.iter().map(|committed| (id.len() + committed.topic.len() + OFFSET_BYTES) as u64);
-        if bytes.sum::<u64>() > COMMIT_BYTES_MAX {
+        if bytes.sum::<u64>() > COMMIT_BYTES_MAX || !self.has_room_to_commit(id, &offsets, producer.is_some()) {
             return Err(ErrorCode::InvalidCommitOffsetSize);
         }
         if !self.classics.contains_key(id) && !self.sessions.contains_key(id) {
             match generation {
                 0.. if committing.is_new => return Err(ErrorCode::GroupIdNotFound),
                 0.. => return Err(ErrorCode::IllegalGeneration),
-                _ if !self.has_room() => return Err(ErrorCode::GroupMaxSizeReached),
+                _ if !self.has_room_for_group() => return Err(ErrorCode::GroupMaxSizeReached),
                 _ => _ = self.classics.insert(Arc::clone(id), Classic::new(now)),
             }
         }
@@ -165,7 +165,7 @@ impl Coordinator {
                 Some(group) => group.is_empty(),
                 None => self.recorded().consumers().get(id).is_none_or(|group| group.members.is_empty()),
             };
-            let is_pending = self.recorded().pending_groups().any(|pending| pending == id);
+            let is_pending = self.recorded().pending_of(id).next().is_some();
             if is_empty && !is_pending && records.len() - before == offsets {
                 forgotten.push(Arc::clone(id));
             }

@@ -4,7 +4,12 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 
-use super::{GroupId, group::consumer::ConsumerGroup, shard::LogRecord};
+use super::{
+    GroupId, MemberId,
+    group::consumer::ConsumerGroup,
+    room::{group_bytes, offset_bytes},
+    shard::LogRecord,
+};
 use crate::{
     decider::Decided,
     ids::*,
@@ -20,7 +25,9 @@ pub type Offsets = SortedMap<(Arc<str>, PartitionIndex), OffsetCommitValue>;
 
 /// Offsets of one producer's open transaction, each with where its record stands. Of two records the later one counts, whichever
 /// transaction ends first: it is the one that compaction leaves. `None`: a later one is committed already.
-type Pending = SortedMap<(GroupId, Arc<str>, PartitionIndex), Option<(Offset, OffsetCommitValue)>>;
+type Pending = SortedMap<OffsetKey, Written>;
+type Written = Option<(Offset, OffsetCommitValue)>;
+type OffsetKey = (GroupId, Arc<str>, PartitionIndex);
 
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Recorded {
@@ -29,9 +36,17 @@ pub struct Recorded {
     classics: SortedMap<GroupId, GroupMetadataValue>,
     consumers: SortedMap<GroupId, ConsumerGroup>,
     pending: SortedMap<ProducerId, Pending>,
+    /// Exactly the keys of `pending`, the other way round. P2: open transactions are not looked through for each offset.
+    holders: SortedSet<(OffsetKey, ProducerId)>,
+    /// What `offsets`, `consumers` and `pending` take (`room.rs`).
+    kept_bytes: usize,
 }
 
 impl Recorded {
+    pub(super) fn kept_bytes(&self) -> usize {
+        self.kept_bytes
+    }
+
     pub fn offsets(&self) -> &SortedMap<GroupId, Offsets> {
         &self.offsets
     }
@@ -60,60 +75,89 @@ impl Recorded {
 
     /// Whether an open transaction may change the offset (T6).
     pub fn is_pending(&self, group: &GroupId, topic: &Arc<str>, partition: PartitionIndex) -> bool {
-        let key = (Arc::clone(group), Arc::clone(topic), partition);
-        self.pending.values().any(|pending| pending.contains_key(&key))
+        self.holders_of(&(Arc::clone(group), Arc::clone(topic), partition)).next().is_some()
     }
 
     /// Groups that open transactions have offsets of.
     pub fn pending_groups(&self) -> impl Iterator<Item = &GroupId> {
-        self.pending.values().flat_map(|pending| pending.keys()).map(|(group, ..)| group)
+        self.holders.iter().map(|((group, ..), _)| group)
     }
 
     /// Partitions that open transactions have offsets of, for one group.
     pub fn pending_of<'a>(&'a self, id: &'a GroupId) -> impl Iterator<Item = (Arc<str>, PartitionIndex)> + 'a {
-        let first = move || (Arc::clone(id), Arc::from(""), PartitionIndex::MIN);
-        let of_group =
-            move |pending: &'a Pending| pending.range(first()..).take_while(move |((group, ..), _)| group == id);
-        self.pending.values().flat_map(of_group).map(|((_, topic, partition), _)| (Arc::clone(topic), *partition))
+        let first = (Arc::clone(id), Arc::from(""), PartitionIndex::MIN);
+        let of_group = self.holders.range((first, ProducerId::MIN)..).take_while(move |((group, ..), _)| group == id);
+        of_group.map(|((_, topic, partition), _)| (Arc::clone(topic), *partition))
+    }
+
+    /// Whose open transactions have the offset.
+    fn holders_of<'a>(&'a self, key: &'a OffsetKey) -> impl Iterator<Item = ProducerId> + 'a {
+        let from_first = self.holders.range((key.clone(), ProducerId::MIN)..);
+        from_first.take_while(move |(held, _)| held == key).map(|(_, producer_id)| *producer_id)
     }
 
     fn end_transaction(&mut self, producer_id: ProducerId, is_committed: bool) {
-        let pending = self.pending.remove(&producer_id).filter(|_| is_committed);
-        for (key, written) in pending.into_iter().flatten() {
-            let Some((at, value)) = written else { continue };
-            self.overtake(&key, at);
-            let (group, topic, partition) = key;
-            self.apply_offset(&group, (topic, partition), Some(&value));
-        }
-    }
-
-    /// The record at `at` counts: those of open transactions before it never will.
-    fn overtake(&mut self, key: &(GroupId, Arc<str>, PartitionIndex), at: Offset) {
-        for pending in self.pending.values_mut().filter_map(|pending| pending.get_mut(key)) {
-            pending.take_if(|(written, _)| *written < at);
-        }
-    }
-
-    fn apply_consumer(&mut self, group: &GroupId, record: &OffsetsRecord, has_value: bool) {
-        match self.consumers.get_mut(group) {
-            Some(group) => group.apply(record),
-            None if has_value => self.consumers.entry(Arc::clone(group)).or_default().apply(record),
-            None => {}
-        }
-    }
-
-    fn apply_offset(&mut self, group: &GroupId, key: (Arc<str>, PartitionIndex), value: Option<&OffsetCommitValue>) {
-        match value {
-            Some(value) => _ = self.offsets.entry(Arc::clone(group)).or_default().insert(key, value.clone()),
-            None => {
-                let Some(offsets) = self.offsets.get_mut(group) else { return };
-                offsets.remove(&key);
-                if offsets.is_empty() {
-                    self.offsets.remove(group);
-                }
+        for (key, written) in self.pending.remove(&producer_id).into_iter().flatten() {
+            self.kept_bytes -= pending_bytes(&key, &written);
+            self.holders.remove(&(key.clone(), producer_id));
+            if let Some((at, value)) = written.filter(|_| is_committed) {
+                self.commit_offset(key, at, value);
             }
         }
     }
+
+    /// Its record stands at `at`, and counts: those of open transactions before it never will.
+    fn commit_offset(&mut self, key: OffsetKey, at: Offset, value: OffsetCommitValue) {
+        for holder in Vec::from_iter(self.holders_of(&key)) {
+            let written = self.pending.get_mut(&holder).and_then(|pending| pending.get_mut(&key));
+            let overtaken = written.and_then(|written| written.take_if(|(written_at, _)| *written_at < at));
+            self.kept_bytes -= overtaken.map_or(0, |(_, value)| value.metadata.len());
+        }
+        let (group, topic, partition) = key;
+        self.kept_bytes += offset_bytes(&group, &topic, &value.metadata);
+        let offsets = self.offsets.entry(Arc::clone(&group)).or_default();
+        let before = offsets.insert((Arc::clone(&topic), partition), value);
+        self.kept_bytes -= before.map_or(0, |before| offset_bytes(&group, &topic, &before.metadata));
+    }
+
+    fn forget_offset(&mut self, key: OffsetKey) {
+        for holder in Vec::from_iter(self.holders_of(&key)) {
+            let written = self.pending.get_mut(&holder).and_then(|pending| pending.remove(&key));
+            self.kept_bytes -= written.map_or(0, |written| pending_bytes(&key, &written));
+            self.holders.remove(&(key.clone(), holder));
+        }
+        let (group, topic, partition) = key;
+        let Some(offsets) = self.offsets.get_mut(&group) else { return };
+        let before = offsets.remove(&(Arc::clone(&topic), partition));
+        self.kept_bytes -= before.map_or(0, |before| offset_bytes(&group, &topic, &before.metadata));
+        if offsets.is_empty() {
+            self.offsets.remove(&group);
+        }
+    }
+
+    fn hold_offset(&mut self, producer_id: ProducerId, key: &OffsetKey, written: Written) {
+        self.kept_bytes += pending_bytes(key, &written);
+        self.holders.insert((key.clone(), producer_id));
+        let before = self.pending.entry(producer_id).or_default().insert(key.clone(), written);
+        self.kept_bytes -= before.map_or(0, |before| pending_bytes(key, &before));
+    }
+
+    /// `member`: the one that the record is of, if of any.
+    fn apply_consumer(&mut self, (id, member): (&GroupId, Option<&MemberId>), record: &OffsetsRecord, has_value: bool) {
+        if has_value && !self.consumers.contains_key(id) {
+            self.consumers.insert(Arc::clone(id), ConsumerGroup::default());
+            self.kept_bytes += group_bytes(id);
+        }
+        let Some(group) = self.consumers.get_mut(id) else { return };
+        let bytes = |group: &ConsumerGroup| member.map_or(0, |member| group.member_bytes(id, member));
+        self.kept_bytes -= bytes(group);
+        group.apply(record);
+        self.kept_bytes += bytes(group);
+    }
+}
+
+fn pending_bytes((group, topic, _): &OffsetKey, written: &Written) -> usize {
+    offset_bytes(group, topic, written.as_ref().map_or("", |(_, value)| &value.metadata))
 }
 
 impl Decided for Recorded {
@@ -125,15 +169,14 @@ impl Decided for Recorded {
             OffsetsRecord::OffsetCommit { group, topic, partition, value } => {
                 let key = (Arc::clone(group), Arc::clone(topic), *partition);
                 match value {
-                    Some(_) => self.overtake(&key, at),
-                    None => self.pending.values_mut().for_each(|pending| _ = pending.remove(&key)),
+                    Some(value) => self.commit_offset(key, at, value.clone()),
+                    None => self.forget_offset(key),
                 }
-                self.apply_offset(group, (Arc::clone(topic), *partition), value.as_ref());
             }
             OffsetsRecord::InTransaction { producer: (producer_id, _), offset } => {
                 if let OffsetsRecord::OffsetCommit { group, topic, partition, value } = &**offset {
                     let key = (Arc::clone(group), Arc::clone(topic), *partition);
-                    self.pending.entry(*producer_id).or_default().insert(key, value.clone().map(|value| (at, value)));
+                    self.hold_offset(*producer_id, &key, value.clone().map(|value| (at, value)));
                 }
             }
             OffsetsRecord::TransactionEnded { producer_id, is_committed } => {
@@ -143,19 +186,22 @@ impl Decided for Recorded {
                 self.classics.insert(Arc::clone(group), value.clone());
             }
             OffsetsRecord::GroupMetadata { group, value: None } => _ = self.classics.remove(group),
-            OffsetsRecord::ConsumerGroupMetadata { group, value: None } => _ = self.consumers.remove(group),
-            OffsetsRecord::ConsumerGroupMetadata { group, .. } => self.apply_consumer(group, record, true),
-            OffsetsRecord::ConsumerGroupMemberMetadata { group, value, .. } => {
-                self.apply_consumer(group, record, value.is_some());
+            OffsetsRecord::ConsumerGroupMetadata { group, value: None } => {
+                let gone = self.consumers.remove(group);
+                self.kept_bytes -= gone.map_or(0, |gone| group_bytes(group) + gone.members_bytes(group));
+            }
+            OffsetsRecord::ConsumerGroupMetadata { group, .. } => self.apply_consumer((group, None), record, true),
+            OffsetsRecord::ConsumerGroupMemberMetadata { group, member, value } => {
+                self.apply_consumer((group, Some(member)), record, value.is_some());
             }
             OffsetsRecord::ConsumerGroupTargetAssignmentMetadata { group, value } => {
-                self.apply_consumer(group, record, value.is_some());
+                self.apply_consumer((group, None), record, value.is_some());
             }
-            OffsetsRecord::ConsumerGroupTargetAssignmentMember { group, value, .. } => {
-                self.apply_consumer(group, record, value.is_some());
+            OffsetsRecord::ConsumerGroupTargetAssignmentMember { group, member, value } => {
+                self.apply_consumer((group, Some(member)), record, value.is_some());
             }
-            OffsetsRecord::ConsumerGroupCurrentMemberAssignment { group, value, .. } => {
-                self.apply_consumer(group, record, value.is_some());
+            OffsetsRecord::ConsumerGroupCurrentMemberAssignment { group, member, value } => {
+                self.apply_consumer((group, Some(member)), record, value.is_some());
             }
             OffsetsRecord::Unknown(_) => {}
         }

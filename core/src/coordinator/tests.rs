@@ -1,6 +1,7 @@
 //! A coordinator over a log that is a list of records.
 
 mod migration;
+mod room;
 
 use super::{
     group::{
@@ -17,6 +18,21 @@ const WEEK: u64 = 7 * 24 * 3600;
 
 fn at(seconds: u64) -> Now {
     Now { monotonic: Instant(seconds * 1_000_000), wall: Timestamp(seconds as i64 * 1000) }
+}
+
+/// The request has the offset's number.
+fn committing(
+    producer: Option<(ProducerId, ProducerEpoch)>,
+    (member, generation): (&str, i32),
+    offset: Offset,
+) -> Committing<'_> {
+    let request = RequestId(offset as u64);
+    Committing { producer, request, member, instance: None, generation, retention: None, is_new: true }
+}
+
+fn committed(offset: Offset) -> CommittedOffset {
+    let (topic, metadata) = ("t".into(), "".into());
+    CommittedOffset { topic, topic_id: TopicId::ZERO, partition: 0, offset, leader_epoch: -1, metadata }
 }
 
 /// What was appended, of which `committed` so many are known to be.
@@ -89,28 +105,10 @@ impl Stage {
         &mut self,
         seconds: u64,
         producer: Option<(ProducerId, ProducerEpoch)>,
-        (member, generation): (&str, i32),
+        member: (&str, i32),
         offset: Offset,
     ) -> Result<Vec<Result<(), ErrorCode>>, ErrorCode> {
-        let committing = Committing {
-            producer,
-            request: RequestId(offset as u64),
-            member,
-            instance: None,
-            generation,
-            retention: None,
-            is_new: true,
-        };
-        let (leader_epoch, metadata) = (-1, "".into());
-        let committed = CommittedOffset {
-            topic: "t".into(),
-            topic_id: TopicId::ZERO,
-            partition: 0,
-            offset,
-            leader_epoch,
-            metadata,
-        };
-        self.coordinator.commit(at(seconds), &"g".into(), committing, vec![committed])
+        self.coordinator.commit(at(seconds), &"g".into(), committing(producer, member, offset), vec![committed(offset)])
     }
 
     fn offset(&self) -> Option<Offset> {

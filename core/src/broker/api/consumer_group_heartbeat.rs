@@ -27,8 +27,7 @@
 //! - A member that subscribes to nothing changes nothing for the others. Kafka's range assignor may then give them nothing.
 //! - A group has 10,000 members at most, and a coordinator as many groups.
 //! - A member that says to have more than 100,000 partitions is told INVALID_REQUEST.
-//! - A member with more than 4 KiB of ids and metadata is GROUP_MAX_SIZE_REACHED where this broker's members would have more than
-//!   64 MiB together.
+//! - A member for which this broker's groups have no room (`core/src/coordinator/room.rs`) is GROUP_MAX_SIZE_REACHED.
 //! - A classic group can become a consumer group in its first rebalance; Kafka says UNKNOWN_SERVER_ERROR.
 //! - A new coordinator goes on with the rebalance of a group that has just become a classic one, and gives classic members and
 //!   those that are away their whole sessions. Kafka's takes that group for stable, and times all members alike.
@@ -50,7 +49,6 @@ use crate::{
     coordinator::{
         Refusal,
         group::consumer::{AWAY, Beaten, Beating, LEAVING, by_topic},
-        kept::subscription_bytes,
     },
     error::ErrorCode,
     ids::*,
@@ -72,16 +70,11 @@ impl Groups {
         let without_words = |error: ErrorCode| Refusal::new(error, String::new());
         let checked = Self::check_consumer_protocol(topics).map_err(without_words).and_then(|()| check(ask, &request));
         let beaten = checked.and_then(|()| {
-            let named = request.subscribed_topic_names.iter().flatten().chain(&request.subscribed_topic_regex);
-            let ids = request.instance_id.iter().chain(&request.rack_id).chain([&request.member_id]);
-            let ids = ids.map(|id| id.len()).sum::<usize>() + sender.client_id.len();
-            let own = ids + subscription_bytes(named.map(StrBytes::as_str));
-            self.check_room_for(own, (&request.group_id, &request.member_id)).map_err(without_words)?;
             let mut beating = beating(&request, sender);
             if beating.member.is_empty() {
                 beating.member = TopicId(turn.rng.uuid()).to_string().into();
             }
-            let coordinator = self.coordinator(topics, &request.group_id).map_err(without_words)?;
+            let coordinator = self.coordinator_with_room(topics, &request.group_id).map_err(without_words)?;
             coordinator.beat(turn.now, topics, (ask.request, &Arc::from(&*request.group_id)), &beating)
         });
         match beaten {

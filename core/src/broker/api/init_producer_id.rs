@@ -21,6 +21,7 @@
 //!   though the request has failed; Kafka writes nothing then.
 //! - One coordinator keeps 10,000 transactional ids. For the next, the one that is idle for longest expires early; where all are in a
 //!   transaction it is POLICY_VIOLATION.
+//! - A new id of more than 256 bytes is POLICY_VIOLATION where its coordinator's ids would have more than 1 MiB beyond that length together.
 //! - Where the abort of an open transaction fits in no batch of the coordinator's log it is CONCURRENT_TRANSACTIONS; Kafka says
 //!   UNKNOWN_SERVER_ERROR.
 

@@ -22,8 +22,7 @@
 //!   need not.
 //! - A static member stays fenced though its successor could not be written down; Kafka gives it its place back.
 //! - A member names 32 protocols at most; beyond them it is INVALID_REQUEST.
-//! - A member with more than 4 KiB of ids and metadata is GROUP_MAX_SIZE_REACHED where this broker's members would have more than
-//!   64 MiB together.
+//! - A member for which this broker's groups have no room (`core/src/coordinator/room.rs`) is GROUP_MAX_SIZE_REACHED.
 //! - An id that nobody knows leaves an empty consumer group as it is; Kafka forgets the group.
 //! - What a group waited for ends when it changes its kind or is empty. In Kafka an old time-out may remove a member later, and a
 //!   first rebalance may wait once more for a newcomer that is long gone.
@@ -68,7 +67,8 @@ impl Groups {
         let member = Some(&*request.member_id).filter(|id| !id.is_empty()).map(Arc::from);
         let found = match request.group_id.is_empty() {
             true => Err(ErrorCode::InvalidGroupId),
-            false => self.check_size(&request, &sender).and_then(|()| self.coordinator(topics, &request.group_id)),
+            false if request.protocols.len() > PROTOCOLS_MAX => Err(ErrorCode::InvalidRequest),
+            false => self.coordinator_with_room(topics, &request.group_id),
         };
         let coordinator = match found {
             Ok(coordinator) => coordinator,
@@ -97,16 +97,6 @@ impl Groups {
         };
         coordinator.join((turn.now, turn.rng), topics, &Arc::from(&*request.group_id), joining);
         self.told_or_parked(turn, topics, ask, &request.group_id)
-    }
-
-    fn check_size(&self, request: &JoinGroupRequest, sender: &Sender) -> Result<(), ErrorCode> {
-        if request.protocols.len() > PROTOCOLS_MAX {
-            return Err(ErrorCode::InvalidRequest);
-        }
-        let said = request.protocols.iter().map(|protocol| protocol.name.len() + protocol.metadata.len());
-        let instance = request.group_instance_id.as_deref().unwrap_or_default();
-        let own = said.sum::<usize>() + request.member_id.len() + instance.len() + sender.client_id.len();
-        self.check_room_for(own, (&request.group_id, &request.member_id))
     }
 }
 

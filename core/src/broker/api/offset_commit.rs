@@ -13,8 +13,7 @@
 //! - Partitions are told in the order asked; Kafka tells those that are not there first.
 //! - Offsets whose records are more than 8 MiB together, metadata aside, are INVALID_COMMIT_OFFSET_SIZE; Kafka takes what fits in
 //!   one batch.
-//! - What a group's id has beyond 256 bytes counts once for each of its offsets towards the 64 MiB of this broker's members;
-//!   beyond them it is INVALID_COMMIT_OFFSET_SIZE.
+//! - Offsets for which this broker's groups have no room (`core/src/coordinator/room.rs`) are INVALID_COMMIT_OFFSET_SIZE.
 //! - A first commit that the coordinator's log refuses leaves an empty group until offsets next expire; in Kafka none is left.
 //! - A coordinator's own records are not held to `message.timestamp.before.max.ms`; under a bound of 0 Kafka's can be
 //!   INVALID_TIMESTAMP.
@@ -75,10 +74,7 @@ impl Groups {
         };
         let group = Arc::from(&*request.group_id);
         let committed = self
-            .coordinator(topics, &group)
-            .map(|found| found.added_bytes(&group, &offsets, producer.is_some()))
-            .and_then(|added| self.check_room_for(added, (&group, "")).or(Err(ErrorCode::InvalidCommitOffsetSize)))
-            .and_then(|()| self.coordinator(topics, &group))
+            .coordinator_with_room(topics, &group)
             .and_then(|found| found.commit(turn.now, &group, committing, offsets));
         let mut results = match committed {
             Ok(results) => results.into_iter(),

@@ -16,7 +16,7 @@
 //!   says INCONSISTENT_GROUP_PROTOCOL unless that was the member's first.
 //! - A static member that is restarted before its SyncGroup owes that under its new id. Kafka waits for the old id, and then has
 //!   all join again.
-//! - Assignments count as metadata, of which this broker's members have 64 MiB together; beyond that it is GROUP_MAX_SIZE_REACHED.
+//! - Assignments for which this broker's groups have no room (`core/src/coordinator/room.rs`) are GROUP_MAX_SIZE_REACHED.
 
 use std::sync::Arc;
 
@@ -26,10 +26,7 @@ use kafka_wire_core::StrBytes;
 
 use super::{Ask, Handled};
 use crate::{
-    broker::{
-        Topics,
-        groups::{Groups, METADATA_BYTES_FREE},
-    },
+    broker::{Topics, groups::Groups},
     coordinator::{Synced, group::classic::Syncing},
     error::ErrorCode,
     turn::Turn,
@@ -53,12 +50,7 @@ impl Groups {
                 Err(ErrorCode::InconsistentGroupProtocol)
             }
             true => Err(ErrorCode::InvalidGroupId),
-            false => {
-                let given = request.assignments.iter().map(|given| given.assignment.len());
-                let given = given.filter(|bytes| *bytes > METADATA_BYTES_FREE).sum();
-                self.check_room_for(given, (&request.group_id, &request.member_id))
-                    .and_then(|()| self.coordinator(topics, &request.group_id))
-            }
+            false => self.coordinator_with_room(topics, &request.group_id),
         };
         let coordinator = match found {
             Ok(coordinator) => coordinator,

@@ -11,8 +11,7 @@
 //! Differs from Kafka
 //! - Offsets whose records are more than 8 MiB together, metadata aside, are INVALID_COMMIT_OFFSET_SIZE; Kafka takes what fits in
 //!   one batch.
-//! - What a group's id has beyond 256 bytes counts once for each of its offsets towards the 64 MiB of this broker's members;
-//!   beyond them it is INVALID_COMMIT_OFFSET_SIZE.
+//! - Offsets for which this broker's groups have no room (`core/src/coordinator/room.rs`) are INVALID_COMMIT_OFFSET_SIZE.
 //! - Its transaction is looked at before its partitions are; Kafka tells of those that are not there first.
 
 use std::sync::Arc;

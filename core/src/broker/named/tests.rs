@@ -170,64 +170,18 @@ fn of_a_partition_that_is_produced_to_twice_the_last_batch_is_taken() {
 }
 
 #[test]
-fn a_member_has_few_protocols_and_bounded_metadata() {
-    let error = |count: usize, mebibytes: usize| {
+fn a_member_has_few_protocols() {
+    let error = |count: usize| {
         let protocol = JoinGroupRequestProtocol::default();
         let sender = Sender { client_id: "c".into(), host: "/h".into() };
         let told: JoinGroupResponse = answer(
             (Api::JoinGroup, 3),
             |asked: &mut JoinGroupRequest| (asked.group_id, asked.protocols) = ("g".into(), vec![protocol; count]),
-            |topics, turn, ask, mut asked| {
-                // More than a frame may have stands for what other members have.
-                asked.protocols.iter_mut().for_each(|protocol| protocol.metadata = vec![0; mebibytes << 20].into());
-                Groups::default().on_join_group(turn, topics, ask, (asked, sender))
-            },
+            |topics, turn, ask, asked| Groups::default().on_join_group(turn, topics, ask, (asked, sender)),
         );
         ErrorCode::from_code(told.error_code)
     };
-    assert_eq!(error(33, 0), Some(ErrorCode::InvalidRequest));
-    assert_eq!(error(5, 13), Some(ErrorCode::GroupMaxSizeReached));
-    assert_eq!(error(32, 1), error(1, 0));
-}
-
-#[test]
-fn a_leader_hands_out_bounded_assignments() {
-    let error = |members: usize, bytes: usize| {
-        let told: kafka_wire::SyncGroupResponse = answer(
-            (Api::SyncGroup, 3),
-            |asked: &mut kafka_wire::SyncGroupRequest| asked.group_id = "g".into(),
-            |topics, turn, ask, mut asked| {
-                let mut given = kafka_wire::sync_group_request::SyncGroupRequestAssignment::default();
-                given.assignment = vec![0; bytes].into();
-                asked.assignments = vec![given; members];
-                Groups::default().on_sync_group(turn, topics, ask, asked)
-            },
-        );
-        ErrorCode::from_code(told.error_code)
-    };
-    assert_eq!(error(65, 1 << 20), Some(ErrorCode::GroupMaxSizeReached));
-    assert_eq!([error(64, 1 << 20), error(20_000, 4 << 10)], [error(1, 0); 2]);
-}
-
-#[test]
-fn a_member_of_the_consumer_protocol_has_a_bounded_subscription() {
-    let error = |names: usize| {
-        let sender = Sender { client_id: "c".into(), host: "/h".into() };
-        let told: ConsumerGroupHeartbeatResponse = answer(
-            (Api::ConsumerGroupHeartbeat, 1),
-            |asked: &mut ConsumerGroupHeartbeatRequest| {
-                (asked.group_id, asked.member_id, asked.member_epoch) = ("g".into(), "m".into(), 1);
-            },
-            |topics, turn, ask, mut asked| {
-                // More than a frame may have stands for what other members have.
-                asked.subscribed_topic_names = Some(vec!["t".repeat(1_000).into(); names]);
-                Groups::default().on_consumer_group_heartbeat(turn, topics, ask, (asked, sender))
-            },
-        );
-        ErrorCode::from_code(told.error_code)
-    };
-    assert_eq!(error(66_000), Some(ErrorCode::GroupMaxSizeReached));
-    assert_eq!(error(64_000), error(1));
+    assert_eq!([33, 32].map(error), [Some(ErrorCode::InvalidRequest), error(1)]);
 }
 
 #[test]

@@ -132,6 +132,11 @@ impl Classic {
         self.expected.keys()
     }
 
+    /// The topics that its members read, as far as that is known.
+    pub fn subscribed(&self) -> impl Iterator<Item = &Arc<str>> {
+        self.subscribed.iter().flatten()
+    }
+
     pub fn has_consumers(&self) -> bool {
         self.protocol_type.as_deref() == Some(CONSUMERS)
     }

@@ -5,7 +5,6 @@ mod rolling;
 use super::*;
 use crate::{
     coordinator::group::consumer::{Beaten, LEAVING},
-    coordinator::kept::subscription_bytes,
     record::internal::offsets::embedded::{Assignment, ByTopic, LATEST_VERSION, Subscription},
 };
 
@@ -19,7 +18,7 @@ fn listed(named: ByTopic) -> Vec<PartitionIndex> {
     named.into_iter().flat_map(|(_, partitions)| partitions).collect()
 }
 
-fn joining(request: u64, member: &str, owned: &[PartitionIndex]) -> Joining {
+pub(super) fn joining(request: u64, member: &str, owned: &[PartitionIndex]) -> Joining {
     let said = Subscription { topics: vec!["t".into()], owned: named(owned), ..Subscription::default() };
     Joining {
         request: RequestId(request),
@@ -36,7 +35,7 @@ fn joining(request: u64, member: &str, owned: &[PartitionIndex]) -> Joining {
     }
 }
 
-fn syncing(request: u64, joined: &Joined, given: &[(&MemberId, &[PartitionIndex])]) -> Syncing {
+pub(super) fn syncing(request: u64, joined: &Joined, given: &[(&MemberId, &[PartitionIndex])]) -> Syncing {
     let encoded = |partitions| Assignment { partitions: named(partitions), user_data: None }.encode(LATEST_VERSION);
     Syncing {
         request: RequestId(request),
@@ -49,7 +48,7 @@ fn syncing(request: u64, joined: &Joined, given: &[(&MemberId, &[PartitionIndex]
     }
 }
 
-fn beating(member: &str, epoch: i32, owned: &[PartitionIndex]) -> Beating {
+pub(super) fn beating(member: &str, epoch: i32, owned: &[PartitionIndex]) -> Beating {
     Beating {
         member: member.into(),
         epoch,
@@ -65,25 +64,25 @@ fn given(beaten: &Beaten) -> Vec<PartitionIndex> {
 }
 
 impl Stage {
-    fn ask_to_join(&mut self, joining: Joining) {
+    pub(super) fn ask_to_join(&mut self, joining: Joining) {
         self.coordinator.join((at(0), &mut self.rng), &OneTopic, &"g".into(), joining);
         self.coordinator.on_tick(at(0), &OneTopic);
     }
 
-    fn joined(&mut self, member: &str, owned: &[PartitionIndex]) -> Joined {
+    pub(super) fn joined(&mut self, member: &str, owned: &[PartitionIndex]) -> Joined {
         self.ask_to_join(joining(0, member, owned));
         let Some((_, Told::Joined(joined))) = self.settle(0).pop() else { panic!("it waits") };
         joined
     }
 
     /// As a leader it gives itself `own`.
-    fn synced(&mut self, joined: &Joined, own: &[PartitionIndex]) -> Result<Vec<PartitionIndex>, ErrorCode> {
+    pub(super) fn synced(&mut self, joined: &Joined, own: &[PartitionIndex]) -> Result<Vec<PartitionIndex>, ErrorCode> {
         self.coordinator.sync(at(0), &OneTopic, &"g".into(), syncing(0, joined, &[(&joined.member, own)]));
         let Some((_, Told::Synced(synced))) = self.settle(0).pop() else { panic!("it waits") };
         synced.map(|synced| listed(Assignment::decode(&synced.assignment).unwrap().partitions))
     }
 
-    fn beat(&mut self, beating: &Beating) -> Result<Beaten, Refusal> {
+    pub(super) fn beat(&mut self, beating: &Beating) -> Result<Beaten, Refusal> {
         self.coordinator.beat(at(0), &OneTopic, (RequestId(u64::MAX), &"g".into()), beating)
     }
 
@@ -91,12 +90,12 @@ impl Stage {
         self.coordinator.heartbeat(at(seconds), &"g".into(), (&joined.member, None, joined.generation))
     }
 
-    fn kind(&self) -> Vec<(&'static str, &'static str)> {
+    pub(super) fn kind(&self) -> Vec<(&'static str, &'static str)> {
         self.coordinator.listed().map(|group| (group.kind, group.state)).collect()
     }
 
     /// A classic member that has both partitions.
-    fn of_one() -> (Self, Joined) {
+    pub(super) fn of_one() -> (Self, Joined) {
         let mut stage = Self::new();
         let joined = stage.joined("", &[]);
         assert_eq!(stage.synced(&joined, &[0, 1]), Ok(vec![0, 1]));
@@ -104,7 +103,7 @@ impl Stage {
     }
 
     /// And `m`, of the consumer protocol, which waits for one of them.
-    fn mixed() -> (Self, Joined) {
+    pub(super) fn mixed() -> (Self, Joined) {
         let (mut stage, joined) = Self::of_one();
         assert_eq!(given(&stage.beat(&beating("m", 0, &[])).unwrap()), []);
         stage.settle(0);
@@ -112,7 +111,7 @@ impl Stage {
     }
 
     /// The next coordinator, where only the last record of each key is left.
-    fn compacted(&self) -> Self {
+    pub(super) fn compacted(&self) -> Self {
         let last: SortedMap<Bytes, usize> = self.log.iter().map(|record| record.encode().0).zip(0..).collect();
         let kept = self.log.iter().zip(0..).filter(|(record, at)| last[&record.encode().0] == *at);
         Self::load(&kept.map(|(record, _)| record.clone()).collect::<Vec<_>>(), 0)
@@ -286,17 +285,8 @@ fn a_group_that_is_classic_again_knows_all_that_its_members_can() {
 }
 
 #[test]
-fn what_members_say_is_bounded_though_they_choose_their_ids() {
+fn a_classic_group_whose_members_have_said_too_much_stays_one() {
     // P3
-    let (mut stage, first) = Stage::mixed();
-    let before = stage.coordinator.kept_bytes(("g", "same"));
-    let bytes_of = |id: &str| joining(0, id, &[]).protocols[0].1.len() + [id, "c", "range"].concat().len();
-    let (classic, said) = (bytes_of(&first.member), bytes_of("same"));
-    stage.joined("same", &[]);
-    let counted = [("g", "same"), ("h", "same")].map(|but| stage.coordinator.kept_bytes(but));
-    assert_eq!(counted, [before, before + said]);
-    let subscribed = "m".len() + beating("m", 0, &[]).client_id.len() + subscription_bytes(["t"]);
-    assert_eq!((before, stage.coordinator.kept_bytes(("g", "m"))), (subscribed + classic, said + classic));
     let (mut stage, _) = Stage::of_one();
     stage.ask_to_join(joining(7, "", &vec![0; 300_000]));
     assert!(stage.beat(&beating("m", 0, &[])).unwrap_err().message.ends_with("is too large."));

@@ -10,6 +10,9 @@ use crate::{
 
 /// The last epoch that a producer is given. One is left above it, by which it can be fenced.
 pub(super) const EPOCH_MAX: ProducerEpoch = ProducerEpoch::MAX - 1;
+/// P3: ids are bounded by their number up to this length. What they have beyond it is bounded for all of a coordinator together.
+const ID_BYTES_FREE: usize = 256;
+const LONG_IDS_BYTES_MAX: usize = 1024 * 1024;
 
 /// What a producer says of itself.
 #[derive(Clone, Copy, Debug)]
@@ -36,7 +39,11 @@ impl TransactionCoordinator {
         if timeout_ms <= 0 || timeout_ms as u128 > self.options.timeout_max.as_millis() {
             return Err(ErrorCode::InvalidTransactionTimeout);
         }
-        let needs_room = self.decided().len() >= IDS_MAX && self.decided().get(id).is_none();
+        let is_new = self.decided().get(id).is_none();
+        if is_new && !self.has_room_for_length(id) {
+            return Err(ErrorCode::PolicyViolation);
+        }
+        let needs_room = is_new && self.decided().len() >= IDS_MAX;
         let displaced = needs_room.then(|| self.longest_idle().ok_or(ErrorCode::PolicyViolation)).transpose()?;
         let known = match self.decided().get(id) {
             Some(known) => known.clone(),
@@ -72,6 +79,12 @@ impl TransactionCoordinator {
         }
         self.decide(id, Some(value), Some(request));
         Ok(given)
+    }
+
+    fn has_room_for_length(&self, id: &str) -> bool {
+        let beyond = |id: &str| id.len().saturating_sub(ID_BYTES_FREE);
+        beyond(id) == 0
+            || beyond(id) + self.decided().iter().map(|(id, _)| beyond(id)).sum::<usize>() <= LONG_IDS_BYTES_MAX
     }
 }
 

@@ -446,6 +446,21 @@ fn one_id_too_many_takes_the_place_of_the_longest_idle_and_of_none_in_a_transact
 
 /// P3.
 #[test]
+fn long_ids_have_a_mebibyte_together() {
+    let mut bench = Bench::new();
+    let mut init = |id: String| {
+        let initializing = Initializing { request: bench.request(), timeout_ms: 60_000, expected: None };
+        let given = bench.coordinator.init_producer_id(bench.now, &id.into(), initializing, &mut || Ok(1));
+        bench.commit();
+        given.err()
+    };
+    let long = |number: usize| format!("{number:016640}");
+    assert_eq!((0..100).find_map(|number| Some((number, init(long(number))?))), Some((64, ErrorCode::PolicyViolation)));
+    assert_eq!([long(0), "x".repeat(256), "x".repeat(257)].map(init), [None, None, Some(ErrorCode::PolicyViolation)]);
+}
+
+/// P3.
+#[test]
 fn transactions_have_so_many_partitions_together_and_each_a_few() {
     let mut bench = Bench::new();
     let pay = bench.init(None).unwrap();

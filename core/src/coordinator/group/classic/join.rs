@@ -66,6 +66,11 @@ impl Classic {
         self.members.len() + self.expected.len()
     }
 
+    /// The member whose place it would take: by its id, or as a static one.
+    pub fn joined_before(&self, joining: &Joining) -> Option<&Member> {
+        self.members.get(joining.member.as_ref().or_else(|| self.instances.get(joining.instance.as_ref()?))?)
+    }
+
     fn has_room_for(&self, member: &str, most: usize) -> bool {
         let is_known = self.members.contains_key(member) || self.expected.contains_key(member);
         is_known || self.size() < most
