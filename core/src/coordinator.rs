@@ -27,12 +27,13 @@ use std::{collections::VecDeque, sync::Arc, time::Duration};
 use self::{
     deadlines::Deadlines,
     group::{classic::Stored, consumer::Sessions},
-    room::Room,
+    room::Weights,
 };
 pub use self::{
     group::classic::Classic,
     load::Loader,
     recorded::{Offsets, Recorded},
+    room::Room,
     shard::{DecisionOf, LogRecord, RecordOf, Shard, TopicView},
     told::{Joined, Outbox, Refusal, Synced, Told},
 };
@@ -115,7 +116,7 @@ pub struct Coordinator {
     /// Exactly the groups of the consumer protocol, whose state is all in the records.
     sessions: SortedMap<GroupId, Sessions>,
     deadlines: Deadlines,
-    room: Room,
+    weights: Weights,
     /// What members wait for of what is appended, in its order, and until when. Other requests have their deadline in the broker.
     awaited: VecDeque<(Instant, Due)>,
     /// When offsets are looked through for those that are kept for too long.
@@ -133,7 +134,7 @@ impl Coordinator {
             classics: SortedMap::new(),
             sessions: SortedMap::new(),
             deadlines: Deadlines::default(),
-            room: Room::default(),
+            weights: Weights::default(),
             awaited: VecDeque::new(),
             retention_at: now.monotonic + options.retention_check,
             out: Outbox::default(),
@@ -239,9 +240,20 @@ impl Coordinator {
         result
     }
 
-    /// What follows from any change of a group: when it has something to do, and what it takes.
+    /// As `with_classic`, where a member is only heard of. P2: the group is not weighed for each heartbeat.
+    fn hear_classic<R>(&mut self, id: &GroupId, hear: impl FnOnce(&mut Classic) -> R) -> Option<R> {
+        let result = hear(self.classics.get_mut(id)?);
+        self.reschedule(id);
+        Some(result)
+    }
+
+    /// A classic group may have changed, come or gone.
     fn on_changed(&mut self, id: &GroupId) {
         self.weigh_classic(id);
+        self.reschedule(id);
+    }
+
+    fn reschedule(&mut self, id: &GroupId) {
         let classic = self.classics.get(id).and_then(Classic::next_deadline);
         let consumer = self.sessions.get(id).and_then(Sessions::next_deadline);
         self.deadlines.set(id, sooner(classic, consumer));
@@ -305,7 +317,12 @@ impl Shard for Coordinator {
         if !matches!(decision.reply, Due::Nobody | Due::Asked(_) | Due::Classic(_, Stored::Nothing)) {
             self.awaited.push_back((now.monotonic + COMMIT_PATIENCE, decision.reply.clone()));
         }
+        let classic = match decision.records.last() {
+            Some(OffsetsRecord::GroupMetadata { group, .. }) => Some(Arc::clone(group)),
+            _ => None,
+        };
         let released = self.decider.on_appended(end, decision);
+        classic.iter().for_each(|id| self.weigh_classic(id));
         released.into_iter().for_each(|released| self.release(now, released));
     }
 

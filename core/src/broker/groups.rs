@@ -10,7 +10,11 @@ use super::{
     wait::Released,
 };
 use crate::{
-    controller::GROUP_VERSION, coordinator::Coordinator, error::ErrorCode, trace::event::CloseReason, turn::Turn,
+    controller::GROUP_VERSION,
+    coordinator::{Coordinator, Room},
+    error::ErrorCode,
+    trace::event::CloseReason,
+    turn::Turn,
     wire::Api,
 };
 
@@ -41,19 +45,9 @@ impl Groups {
         }
     }
 
-    /// The group's coordinator, for a request by which it may keep more: all of this broker share one room.
-    ///
-    /// # Errors
-    /// Those of `coordinator`.
-    pub(super) fn coordinator_with_room(
-        &mut self,
-        topics: &Topics,
-        group: &str,
-    ) -> Result<&mut Coordinator, ErrorCode> {
-        let all_bytes = self.coordinators().map(|(_, coordinator)| coordinator.kept_bytes()).sum();
-        let coordinator = self.coordinator(topics, group)?;
-        coordinator.share_room(all_bytes);
-        Ok(coordinator)
+    /// The one that all its coordinators share.
+    pub(super) fn room(&self) -> Room {
+        Room { taken: self.coordinators().map(|(_, coordinator)| coordinator.kept_bytes()).sum() }
     }
 
     /// What became of a request, and of others by it.
@@ -128,7 +122,7 @@ mod tests {
             broker.turn(|topics, turn| {
                 let beating = Beating { member: "m".into(), rack: Some(rack.to_string().into()), ..Beating::default() };
                 let coordinator = groups.coordinator(topics, "g")?;
-                coordinator.beat(turn.now, topics, (RequestId(rack), &"g".into()), &beating).unwrap();
+                coordinator.beat(turn.now, topics, (RequestId(rack), &"g".into()), &beating, Room::default()).unwrap();
                 Ok(groups.carry_out(turn, topics))
             })
         };
@@ -208,7 +202,9 @@ mod tests {
             broker.turn(|topics, turn| {
                 let beating = Beating { member: "m".into(), epoch, ..Beating::default() };
                 let coordinator = groups.coordinator(topics, name).unwrap();
-                coordinator.beat(turn.now, topics, (RequestId(u64::MAX), &name.into()), &beating).unwrap();
+                coordinator
+                    .beat(turn.now, topics, (RequestId(u64::MAX), &name.into()), &beating, Room::default())
+                    .unwrap();
                 groups.carry_out(turn, topics)
             });
         }

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use super::{
-    Coordinator, Decision, Due, GroupId, MemberId, Refusal, TopicView,
+    Coordinator, Decision, Due, GroupId, MemberId, Refusal, Room, TopicView,
     group::{
         assign::ASSIGNORS,
         classic::Leaving,
@@ -35,6 +35,7 @@ impl Coordinator {
         topics: &dyn TopicView,
         (request, id): (RequestId, &GroupId),
         beating: &Beating,
+        room: Room,
     ) -> Result<Beaten, Refusal> {
         self.check_kind(id, beating.epoch)?;
         if matches!(beating.epoch, LEAVING | AWAY) {
@@ -55,11 +56,12 @@ impl Coordinator {
         let (decided, beaten) = heartbeat((id, group), beating, topics, self.has_news(id, topics))?;
         // Who sees the group in the records that are about to be appended has it as its members are told.
         let after = (!decided.is_empty() || !records.is_empty()).then(|| group.after(&decided));
-        if after.as_ref().is_some_and(|after| !self.has_room_to_become(id, after)) {
+        if after.as_ref().is_some_and(|after| !self.has_room_to_become(room, id, after)) {
             return Err(Refusal::new(ErrorCode::GroupMaxSizeReached, "This broker's groups have no room for more."));
         }
         if let Some(mut classic) = self.classics.remove(id) {
             classic.reject_all(ErrorCode::RebalanceInProgress, &mut self.out);
+            self.weigh_classic(id);
         }
         self.see_member(now, topics, (id, after.as_ref()), &beating.member);
         records.extend(decided);
@@ -93,7 +95,7 @@ impl Coordinator {
             }
             sessions.keep_to(now.monotonic, group);
         }
-        self.on_changed(id);
+        self.reschedule(id);
     }
 
     /// It is a consumer group from here on.
@@ -114,7 +116,7 @@ impl Coordinator {
         if let Some(sessions) = self.sessions.get_mut(id) {
             act(sessions);
         }
-        self.on_changed(id);
+        self.reschedule(id);
     }
 
     /// A group of the classic protocol becomes one of the consumer protocol only for somebody who joins.

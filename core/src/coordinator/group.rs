@@ -10,7 +10,7 @@ use self::{
     classic::{CONSUMERS, Classic, Joining, Leaving, Syncing},
     consumer::Claim,
 };
-use super::{Coordinator, Decision, Due, GroupId, Joined, MemberId, Told, TopicView};
+use super::{Coordinator, Decision, Due, GroupId, Joined, MemberId, Room, Told, TopicView};
 use crate::{
     error::ErrorCode,
     ids::RequestId,
@@ -32,12 +32,19 @@ pub struct Listed {
 
 impl Coordinator {
     /// JoinGroup. The answer is in `take_told`, now or when all others have joined.
-    pub fn join(&mut self, (now, rng): (Now, &mut Rng), topics: &dyn TopicView, id: &GroupId, joining: Joining) {
+    pub fn join(
+        &mut self,
+        (now, rng): (Now, &mut Rng),
+        topics: &dyn TopicView,
+        id: &GroupId,
+        joining: Joining,
+        room: Room,
+    ) {
         let range = self.options.session_timeout_min..=self.options.session_timeout_max;
         let (member, is_consumed) = (joining.member.clone(), self.is_consumed(id));
         let refused = match is_consumed || self.classics.contains_key(id) {
             _ if !range.contains(&joining.session_timeout) => Some(ErrorCode::InvalidSessionTimeout),
-            _ if !is_consumed && !self.has_room_to_join(id, &joining) => Some(ErrorCode::GroupMaxSizeReached),
+            _ if !is_consumed && !self.has_room_to_join(room, id, &joining) => Some(ErrorCode::GroupMaxSizeReached),
             true => None,
             false if member.is_some() => Some(ErrorCode::UnknownMemberId),
             false if !self.has_room_for_group() => Some(ErrorCode::GroupMaxSizeReached),
@@ -53,7 +60,7 @@ impl Coordinator {
         let prefix = joining.instance.as_ref().unwrap_or(&joining.client_id);
         let new_id = if member.is_none() { new_member_id(rng, prefix) } else { MemberId::default() };
         match is_consumed {
-            true => self.join_consumers(now, topics, id, (joining, new_id)),
+            true => self.join_consumers(now, topics, id, (joining, new_id), room),
             false => self.with_classic(id, |group, options, out| group.join(now, options, (joining, new_id), out)),
         }
     }
@@ -66,9 +73,9 @@ impl Coordinator {
     }
 
     /// SyncGroup. The answer is in `take_told`, now or when the leader's assignment is committed.
-    pub fn sync(&mut self, now: Now, topics: &dyn TopicView, id: &GroupId, syncing: Syncing) {
+    pub fn sync(&mut self, now: Now, topics: &dyn TopicView, id: &GroupId, syncing: Syncing, room: Room) {
         let synced = match self.classics.contains_key(id) {
-            true if self.has_room_to_assign(id, &syncing) => {
+            true if self.has_room_to_assign(room, id, &syncing) => {
                 return self.with_classic(id, |group, _, out| group.sync(syncing, out));
             }
             true => Err(ErrorCode::GroupMaxSizeReached),
@@ -85,7 +92,7 @@ impl Coordinator {
     /// `UnknownMemberId`, `FencedInstanceId`, `IllegalGeneration`; `RebalanceInProgress`: it is to join again.
     pub fn heartbeat(&mut self, now: Now, id: &GroupId, claim: Claim<'_>) -> Result<(), ErrorCode> {
         let (member, instance, generation) = claim;
-        self.with_classic(id, |group, _, _| Some(group.heartbeat(now, member, instance, generation)))
+        self.hear_classic(id, |group| group.heartbeat(now, member, instance, generation))
             .unwrap_or_else(|| self.heartbeat_consumers(now, id, claim))
     }
 

@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use super::{
-    Classic, Coordinator, Decision, Due, GroupId, Joined, MemberId, Told, TopicView,
+    Classic, Coordinator, Decision, Due, GroupId, Joined, MemberId, Room, Told, TopicView,
     group::{
         classic::{Joining, Syncing},
         consumer::{Claim, join, remove},
@@ -20,13 +20,14 @@ impl Coordinator {
         topics: &dyn TopicView,
         id: &GroupId,
         (joining, new_id): (Joining, MemberId),
+        room: Room,
     ) {
         let Some(group) = self.recorded().consumers().get(id) else { return };
         let member = joining.member.clone().unwrap_or(new_id);
         let holder = joining.instance.as_ref().and_then(|instance| group.instance(instance));
         let is_last = |holder: &&MemberId| {
             joining.member.is_none()
-                && self.has_room_to_join(id, &joining)
+                && self.has_room_to_join(room, id, &joining)
                 && group.members.iter().all(|(id, member)| member.classic().is_some() != (id == *holder))
         };
         let decided = if holder.is_none() && !group.members.contains_key(&member) && !self.has_room_in(group) {
@@ -43,7 +44,7 @@ impl Coordinator {
         };
         let fitting = decided.and_then(|(records, joined)| {
             let after = group.after(&records);
-            self.has_room_to_become(id, &after)
+            self.has_room_to_become(room, id, &after)
                 .then_some((after, records, joined))
                 .ok_or(ErrorCode::GroupMaxSizeReached)
         });

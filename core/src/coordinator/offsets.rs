@@ -2,7 +2,7 @@
 
 use std::{sync::Arc, time::Duration};
 
-use super::{Coordinator, Decision, Due, GroupId, group::classic::Classic};
+use super::{Coordinator, Decision, Due, GroupId, Room, group::classic::Classic};
 use crate::{
     error::ErrorCode,
     ids::*,
@@ -55,10 +55,11 @@ impl Coordinator {
         id: &GroupId,
         committing: Committing<'_>,
         offsets: Vec<CommittedOffset>,
+        room: Room,
     ) -> Result<Vec<Result<(), ErrorCode>>, ErrorCode> {
         let Committing { request, member, instance, generation, producer, .. } = committing;
         let bytes = offsets.iter().map(|committed| (id.len() + committed.topic.len() + OFFSET_BYTES) as u64);
-        if bytes.sum::<u64>() > COMMIT_BYTES_MAX || !self.has_room_to_commit(id, &offsets, producer.is_some()) {
+        if bytes.sum::<u64>() > COMMIT_BYTES_MAX || !self.has_room_to_commit(room, id, &offsets, producer.is_some()) {
             return Err(ErrorCode::InvalidCommitOffsetSize);
         }
         if !self.classics.contains_key(id) && !self.sessions.contains_key(id) {
@@ -66,11 +67,14 @@ impl Coordinator {
                 0.. if committing.is_new => return Err(ErrorCode::GroupIdNotFound),
                 0.. => return Err(ErrorCode::IllegalGeneration),
                 _ if !self.has_room_for_group() => return Err(ErrorCode::GroupMaxSizeReached),
-                _ => _ = self.classics.insert(Arc::clone(id), Classic::new(now)),
+                _ => {
+                    self.classics.insert(Arc::clone(id), Classic::new(now));
+                    self.weigh_classic(id);
+                }
             }
         }
         let checked = self
-            .with_classic(id, |group, _, _| Some(group.check_commit(now, member, instance, generation)))
+            .hear_classic(id, |group| group.check_commit(now, member, instance, generation))
             .unwrap_or_else(|| self.check_commit(id, committing, &offsets));
         let is_of_nobody = generation < 0 && member.is_empty() && instance.is_none();
         match checked {

@@ -18,7 +18,10 @@ use super::{
     },
     offsets::CommittedOffset,
 };
-use crate::{record::internal::offsets::MemberMetadata, sorted::SortedMap};
+use crate::{
+    record::internal::offsets::{MemberMetadata, embedded::Subscription},
+    sorted::SortedMap,
+};
 
 /// Of all groups of a broker. New ones leave the rest to those that are there: in a rebalance a partition counts for two members.
 const ROOM_BYTES: usize = 128 * 1024 * 1024;
@@ -31,31 +34,29 @@ const PARTITION_BYTES: usize = 48;
 /// A name in a list: of a topic, of a protocol, of a member to come.
 const NAME_BYTES: usize = 32;
 
-/// What groups take that a coordinator's `Recorded` does not count.
+/// Of one broker, as it is when a request comes.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Room {
+    /// The `kept_bytes` of all its coordinators.
+    pub taken: usize,
+}
+
+/// What classic groups take, which are more than their records say.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Room {
+pub(super) struct Weights {
     /// Of exactly the classic groups.
-    classics: SortedMap<GroupId, usize>,
-    /// The sum of those.
-    classics_bytes: usize,
-    /// Of the broker's other coordinators.
-    elsewhere_bytes: usize,
+    by_group: SortedMap<GroupId, usize>,
+    sum: usize,
 }
 
 impl Coordinator {
     /// What its groups take, with their offsets.
     pub fn kept_bytes(&self) -> usize {
-        self.room.classics_bytes + self.recorded().kept_bytes()
-    }
-
-    /// The groups of all of its broker's coordinators take so much, its own among them.
-    pub fn share_room(&mut self, all_bytes: usize) {
-        self.room.elsewhere_bytes = all_bytes - self.kept_bytes();
+        self.weights.sum + self.recorded().kept_bytes()
     }
 
     /// Whether a group may take so much more. One that is not there needs room for itself, too.
-    fn has_room_for(&self, id: &str, added: usize) -> bool {
-        let taken = self.room.elsewhere_bytes + self.kept_bytes();
+    fn has_room_for(&self, Room { taken }: Room, id: &str, added: usize) -> bool {
         match self.classics.contains_key(id) || self.sessions.contains_key(id) {
             true => added == 0 || taken.saturating_add(added) <= ROOM_BYTES,
             false => (taken + group_bytes(id)).saturating_add(added) <= NEW_GROUPS_ROOM_BYTES,
@@ -63,27 +64,33 @@ impl Coordinator {
     }
 
     /// Whether a consumer group may become as `after` is.
-    pub(super) fn has_room_to_become(&self, id: &str, after: &ConsumerGroup) -> bool {
+    pub(super) fn has_room_to_become(&self, room: Room, id: &str, after: &ConsumerGroup) -> bool {
         let before = match self.recorded().consumers().get(id) {
             Some(group) => group.members_bytes(id),
-            None => self.room.classics.get(id).copied().unwrap_or(0),
+            None => self.weights.by_group.get(id).copied().unwrap_or(0),
         };
-        self.has_room_for(id, after.members_bytes(id).saturating_sub(before))
+        self.has_room_for(room, id, after.members_bytes(id).saturating_sub(before))
     }
 
     /// Outside a transaction they take the places of those before.
-    pub(super) fn has_room_to_commit(&self, id: &str, offsets: &[CommittedOffset], is_pending: bool) -> bool {
+    pub(super) fn has_room_to_commit(
+        &self,
+        room: Room,
+        id: &str,
+        offsets: &[CommittedOffset],
+        is_pending: bool,
+    ) -> bool {
         let known = self.recorded().offsets().get(id).filter(|_| !is_pending);
         let added = |offset: &CommittedOffset| {
             let before = known.and_then(|known| known.get(&(Arc::clone(&offset.topic), offset.partition)));
             let bytes = |metadata| offset_bytes(id, &offset.topic, metadata);
             bytes(&offset.metadata).saturating_sub(before.map_or(0, |before| bytes(&before.metadata)))
         };
-        self.has_room_for(id, offsets.iter().map(added).fold(0, usize::saturating_add))
+        self.has_room_for(room, id, offsets.iter().map(added).fold(0, usize::saturating_add))
     }
 
     /// In a classic group. A member takes the place of who it was, by its id or as a static one.
-    pub(super) fn has_room_to_join(&self, id: &str, joining: &Joining) -> bool {
+    pub(super) fn has_room_to_join(&self, room: Room, id: &str, joining: &Joining) -> bool {
         let added = match self.classics.get(id).and_then(|group| group.joined_before(joining)) {
             Some(before) => protocols_bytes(&joining.protocols).saturating_sub(protocols_bytes(&before.protocols)),
             None => {
@@ -92,25 +99,27 @@ impl Coordinator {
                 MEMBER_BYTES + ids + joining.protocol_type.len() + protocols_bytes(&joining.protocols)
             }
         };
-        self.has_room_for(id, added)
+        self.has_room_for(room, id, added)
     }
 
     /// In a classic group. The assignments take the places of those before.
-    pub(super) fn has_room_to_assign(&self, id: &str, syncing: &Syncing) -> bool {
+    pub(super) fn has_room_to_assign(&self, room: Room, id: &str, syncing: &Syncing) -> bool {
         let given: usize = syncing.assignments.values().map(Bytes::len).sum();
-        self.has_room_for(id, given.saturating_sub(assignments_bytes(self.recorded_members(id))))
+        self.has_room_for(room, id, given.saturating_sub(assignments_bytes(self.recorded_members(id))))
     }
 
-    /// A classic group may have changed, come or gone. Its last record shares its members' bytes, and keeps those that they have replaced.
+    /// A classic group may have changed, come or gone. Its last record and its list of topics are made of what its members say,
+    /// and outlast what they have replaced: it counts by the largest of the three.
     pub(super) fn weigh_classic(&mut self, id: &GroupId) {
         let recorded = self.recorded_members(id);
-        let said = |group| classic_bytes(group).max(recorded.iter().map(recorded_bytes).sum());
+        let written = recorded.iter().map(recorded_bytes).sum();
+        let said = |group: &Classic| classic_bytes(group).max(written).max(names_bytes(group.subscribed()));
         let bytes = self.classics.get(id).map(|group| group_bytes(id) + said(group) + assignments_bytes(recorded));
         let before = match bytes {
-            Some(bytes) => self.room.classics.insert(Arc::clone(id), bytes),
-            None => self.room.classics.remove(id),
+            Some(bytes) => self.weights.by_group.insert(Arc::clone(id), bytes),
+            None => self.weights.by_group.remove(id),
         };
-        self.room.classics_bytes = self.room.classics_bytes + bytes.unwrap_or(0) - before.unwrap_or(0);
+        self.weights.sum = self.weights.sum + bytes.unwrap_or(0) - before.unwrap_or(0);
     }
 
     fn recorded_members(&self, id: &str) -> &[MemberMetadata] {
@@ -157,7 +166,7 @@ fn classic_bytes(group: &Classic) -> usize {
         let ids = id.len() + member.client_id.len() + len_of(&member.instance);
         MEMBER_BYTES + ids + protocols_bytes(&member.protocols)
     };
-    let named = names_bytes(group.expected().chain(group.subscribed()).chain(group.protocol_type()));
+    let named = names_bytes(group.expected().chain(group.protocol_type()));
     named + group.members().iter().map(member_bytes).sum::<usize>()
 }
 
@@ -170,8 +179,10 @@ fn assignments_bytes(members: &[MemberMetadata]) -> usize {
     members.iter().map(|member| member.assignment.len()).sum()
 }
 
+/// With the topics that they name, of which the group makes a list when nobody can be refused any more.
 fn protocols_bytes(protocols: &[(Arc<str>, Bytes)]) -> usize {
-    protocols.iter().map(|(name, metadata)| NAME_BYTES + name.len() + metadata.len()).sum()
+    let names = |metadata| 1 + Subscription::count_topics(metadata);
+    protocols.iter().map(|(name, metadata)| NAME_BYTES * names(metadata) + name.len() + metadata.len()).sum()
 }
 
 fn names_bytes<'a>(names: impl Iterator<Item = &'a Arc<str>>) -> usize {

@@ -40,6 +40,7 @@ struct Stage {
     coordinator: Coordinator,
     log: Vec<OffsetsRecord>,
     rng: Rng,
+    room: Room,
 }
 
 impl Stage {
@@ -57,6 +58,7 @@ impl Stage {
             coordinator: Coordinator::begin(at(seconds), options, &OneTopic, decider),
             log: log.to_vec(),
             rng: Rng::new(1),
+            room: Room::default(),
         }
     }
 
@@ -108,7 +110,13 @@ impl Stage {
         member: (&str, i32),
         offset: Offset,
     ) -> Result<Vec<Result<(), ErrorCode>>, ErrorCode> {
-        self.coordinator.commit(at(seconds), &"g".into(), committing(producer, member, offset), vec![committed(offset)])
+        self.coordinator.commit(
+            at(seconds),
+            &"g".into(),
+            committing(producer, member, offset),
+            vec![committed(offset)],
+            self.room,
+        )
     }
 
     fn offset(&self) -> Option<Offset> {
@@ -135,7 +143,7 @@ impl Stage {
             must_know_id: false,
             may_skip_assignment: true,
         };
-        self.coordinator.join((at(0), &mut self.rng), &OneTopic, &"g".into(), joining);
+        self.coordinator.join((at(0), &mut self.rng), &OneTopic, &"g".into(), joining, self.room);
         self.coordinator.on_tick(at(0), &OneTopic);
         let told = self.settle(0);
         let [(_, Told::Joined(joined))] = &told[..] else { panic!("{told:?}") };
@@ -148,7 +156,7 @@ impl Stage {
             protocol: None,
             assignments: SortedMap::new(),
         };
-        self.coordinator.sync(at(0), &OneTopic, &"g".into(), syncing);
+        self.coordinator.sync(at(0), &OneTopic, &"g".into(), syncing, self.room);
         assert_eq!(self.settle(0).len(), 1);
         Arc::clone(&joined.member)
     }
@@ -272,7 +280,7 @@ fn a_group_has_its_own_session_timeout_with_the_next_coordinator_too() {
         ..Beating::default()
     };
     for group in ["g", "patient"] {
-        first.coordinator.beat(at(0), &OneTopic, (RequestId(1), &group.into()), &beating).unwrap();
+        first.coordinator.beat(at(0), &OneTopic, (RequestId(1), &group.into()), &beating, first.room).unwrap();
         first.settle(0);
     }
     for mut stage in [Stage::load(&first.log, 0), first] {
@@ -298,7 +306,7 @@ fn a_static_member_that_is_away_has_its_session_whatever_it_was_to_give_up() {
             rebalance_timeout: Some(1000),
             ..Beating::default()
         };
-        stage.coordinator.beat(at(0), &OneTopic, (RequestId(1), &"g".into()), &beating).unwrap();
+        stage.coordinator.beat(at(0), &OneTopic, (RequestId(1), &"g".into()), &beating, stage.room).unwrap();
         stage.settle(0);
     }
     let members_at = |seconds| {
@@ -410,7 +418,8 @@ fn a_long_group_id_is_not_written_without_end() {
         leader_epoch: -1,
         metadata: "".into(),
     };
-    let mut commit = |count| stage.coordinator.commit(at(0), &id, committing, vec![offset.clone(); count]).err();
+    let mut commit =
+        |count| stage.coordinator.commit(at(0), &id, committing, vec![offset.clone(); count], stage.room).err();
     assert_eq!((commit(300), commit(200)), (Some(ErrorCode::InvalidCommitOffsetSize), None));
 }
 

@@ -74,8 +74,9 @@ impl Groups {
             if beating.member.is_empty() {
                 beating.member = TopicId(turn.rng.uuid()).to_string().into();
             }
-            let coordinator = self.coordinator_with_room(topics, &request.group_id).map_err(without_words)?;
-            coordinator.beat(turn.now, topics, (ask.request, &Arc::from(&*request.group_id)), &beating)
+            let room = self.room();
+            let coordinator = self.coordinator(topics, &request.group_id).map_err(without_words)?;
+            coordinator.beat(turn.now, topics, (ask.request, &Arc::from(&*request.group_id)), &beating, room)
         });
         match beaten {
             Ok(beaten) => self.after_commit(turn, ask, |error| match error {

@@ -65,10 +65,11 @@ impl Groups {
         (request, sender): (JoinGroupRequest, Sender),
     ) -> Handled {
         let member = Some(&*request.member_id).filter(|id| !id.is_empty()).map(Arc::from);
+        let room = self.room();
         let found = match request.group_id.is_empty() {
             true => Err(ErrorCode::InvalidGroupId),
             false if request.protocols.len() > PROTOCOLS_MAX => Err(ErrorCode::InvalidRequest),
-            false => self.coordinator_with_room(topics, &request.group_id),
+            false => self.coordinator(topics, &request.group_id),
         };
         let coordinator = match found {
             Ok(coordinator) => coordinator,
@@ -95,7 +96,7 @@ impl Groups {
             must_know_id: ask.version >= KNOWN_ID_FROM,
             may_skip_assignment: ask.version >= SKIPPING_FROM,
         };
-        coordinator.join((turn.now, turn.rng), topics, &Arc::from(&*request.group_id), joining);
+        coordinator.join((turn.now, turn.rng), topics, &Arc::from(&*request.group_id), joining, room);
         self.told_or_parked(turn, topics, ask, &request.group_id)
     }
 }

@@ -72,10 +72,10 @@ impl Groups {
             retention: u64::try_from(request.retention_time_ms).ok().map(Duration::from_millis),
             is_new: ask.version >= if producer.is_some() { IN_TRANSACTIONS_FROM } else { CONSUMER_PROTOCOL_FROM },
         };
-        let group = Arc::from(&*request.group_id);
+        let (group, room) = (Arc::from(&*request.group_id), self.room());
         let committed = self
-            .coordinator_with_room(topics, &group)
-            .and_then(|found| found.commit(turn.now, &group, committing, offsets));
+            .coordinator(topics, &group)
+            .and_then(|found| found.commit(turn.now, &group, committing, offsets, room));
         let mut results = match committed {
             Ok(results) => results.into_iter(),
             Err(error) => {

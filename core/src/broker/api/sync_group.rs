@@ -43,6 +43,7 @@ impl Groups {
         ask: Ask,
         request: SyncGroupRequest,
     ) -> Handled {
+        let room = self.room();
         let found = match request.group_id.is_empty() {
             _ if ask.version >= PROTOCOL_FROM
                 && (request.protocol_type.is_none() || request.protocol_name.is_none()) =>
@@ -50,7 +51,7 @@ impl Groups {
                 Err(ErrorCode::InconsistentGroupProtocol)
             }
             true => Err(ErrorCode::InvalidGroupId),
-            false => self.coordinator_with_room(topics, &request.group_id),
+            false => self.coordinator(topics, &request.group_id),
         };
         let coordinator = match found {
             Ok(coordinator) => coordinator,
@@ -69,7 +70,7 @@ impl Groups {
                 .map(|given| (text(&given.member_id), Bytes::copy_from_slice(&given.assignment)))
                 .collect(),
         };
-        coordinator.sync(turn.now, topics, &text(&request.group_id), syncing);
+        coordinator.sync(turn.now, topics, &text(&request.group_id), syncing, room);
         self.told_or_parked(turn, topics, ask, &request.group_id)
     }
 }

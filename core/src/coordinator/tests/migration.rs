@@ -65,7 +65,7 @@ fn given(beaten: &Beaten) -> Vec<PartitionIndex> {
 
 impl Stage {
     pub(super) fn ask_to_join(&mut self, joining: Joining) {
-        self.coordinator.join((at(0), &mut self.rng), &OneTopic, &"g".into(), joining);
+        self.coordinator.join((at(0), &mut self.rng), &OneTopic, &"g".into(), joining, self.room);
         self.coordinator.on_tick(at(0), &OneTopic);
     }
 
@@ -77,13 +77,13 @@ impl Stage {
 
     /// As a leader it gives itself `own`.
     pub(super) fn synced(&mut self, joined: &Joined, own: &[PartitionIndex]) -> Result<Vec<PartitionIndex>, ErrorCode> {
-        self.coordinator.sync(at(0), &OneTopic, &"g".into(), syncing(0, joined, &[(&joined.member, own)]));
+        self.coordinator.sync(at(0), &OneTopic, &"g".into(), syncing(0, joined, &[(&joined.member, own)]), self.room);
         let Some((_, Told::Synced(synced))) = self.settle(0).pop() else { panic!("it waits") };
         synced.map(|synced| listed(Assignment::decode(&synced.assignment).unwrap().partitions))
     }
 
     pub(super) fn beat(&mut self, beating: &Beating) -> Result<Beaten, Refusal> {
-        self.coordinator.beat(at(0), &OneTopic, (RequestId(u64::MAX), &"g".into()), beating)
+        self.coordinator.beat(at(0), &OneTopic, (RequestId(u64::MAX), &"g".into()), beating, self.room)
     }
 
     fn heard(&mut self, seconds: u64, joined: &Joined) -> Result<(), ErrorCode> {
@@ -314,7 +314,13 @@ fn members_wait_five_seconds_for_a_log_that_commits_nothing() {
     };
     let mut stage = Stage::new();
     let joined = stage.joined("", &[]);
-    stage.coordinator.sync(at(0), &OneTopic, &"g".into(), syncing(7, &joined, &[(&joined.member, &[0, 1])]));
+    stage.coordinator.sync(
+        at(0),
+        &OneTopic,
+        &"g".into(),
+        syncing(7, &joined, &[(&joined.member, &[0, 1])]),
+        stage.room,
+    );
     assert_eq!(told_late(&mut stage), [(RequestId(7), Told::Synced(Err(late)))]);
     assert_eq!((stage.settle(6), stage.kind()), (vec![], vec![("classic", "PreparingRebalance")]));
 

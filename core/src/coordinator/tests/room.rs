@@ -4,21 +4,21 @@ use super::{
     migration::{beating, joining, syncing},
     *,
 };
-use crate::coordinator::group::consumer::LEAVING;
+use crate::{coordinator::group::consumer::LEAVING, record::internal::offsets::embedded::Subscription};
 
 const MIB: usize = 1024 * 1024;
 const FULL: ErrorCode = ErrorCode::GroupMaxSizeReached;
 
 impl Stage {
-    /// Other coordinators of its broker take all but so much.
+    /// The groups of its broker take all but so much, whatever it does from here on.
     fn leave_room(&mut self, bytes: usize) {
-        self.coordinator.share_room(128 * MIB - bytes);
+        self.room = Room { taken: 128 * MIB - bytes };
     }
 
     fn commit_with(&mut self, producer: Option<ProducerId>, partition: PartitionIndex, metadata: &str) -> bool {
         let offset = CommittedOffset { partition, metadata: metadata.into(), ..committed(1) };
         let committing = committing(producer.map(|id| (id, 0)), ("", -1), 1);
-        let told = self.coordinator.commit(at(0), &"g".into(), committing, vec![offset]);
+        let told = self.coordinator.commit(at(0), &"g".into(), committing, vec![offset], self.room);
         self.settle(0);
         told.inspect_err(|error| assert_eq!(*error, ErrorCode::InvalidCommitOffsetSize)).is_ok()
     }
@@ -56,7 +56,8 @@ fn new_groups_leave_a_quarter_to_those_that_are_there() {
 fn an_offset_that_is_there_is_committed_again_without_room() {
     let mut stage = Stage::new();
     assert!(stage.commit_with(None, 0, "four"));
-    stage.leave_room(0);
+    // As at a broker that has taken over another's groups.
+    stage.room = Room { taken: 200 * MIB };
     let tried = [(None, 0, "five!"), (None, 1, ""), (Some(7), 0, ""), (None, 0, "FOUR"), (None, 0, "")];
     let taken = tried.map(|(producer, partition, metadata)| stage.commit_with(producer, partition, metadata));
     assert_eq!(taken, [false, false, false, true, true]);
@@ -73,7 +74,7 @@ fn offsets_give_back_their_room_however_they_go() {
     stage.end_transaction(8, true);
     assert_eq!(stage.coordinator.kept_bytes(), 513 + 3 * 134);
     stage.delete();
-    assert_eq!(stage.coordinator.kept_bytes(), 0);
+    assert_eq!((stage.coordinator.kept_bytes(), stage.coordinator.committed().groups().len()), (0, 0));
 }
 
 #[test]
@@ -89,15 +90,68 @@ fn a_classic_group_rebalances_without_room_and_does_not_grow() {
 }
 
 #[test]
+fn a_static_member_comes_back_without_room() {
+    let mut stage = Stage::new();
+    let is_taken = |stage: &mut Stage, instance: &str| {
+        stage.ask_to_join(Joining { instance: Some(instance.into()), ..joining(0, "", &[]) });
+        stage.refused() != Some(FULL)
+    };
+    assert!(is_taken(&mut stage, "i"));
+    stage.leave_room(0);
+    assert_eq!(["j", "i"].map(|instance| is_taken(&mut stage, instance)), [false, true]);
+}
+
+#[test]
+fn who_would_make_a_group_a_classic_one_again_needs_room_too() {
+    for (room, refused, kind) in [(1_000, Some(FULL), "consumer"), (10_000, None, "classic")] {
+        let (mut stage, _) = Stage::of_one();
+        stage.beat(&Beating { instance: Some("i".into()), ..beating("m", 0, &[]) }).unwrap();
+        stage.settle(0);
+        stage.beat(&Beating { instance: Some("i".into()), ..beating("m", AWAY, &[]) }).unwrap();
+        stage.settle(0);
+        stage.leave_room(room);
+        stage.ask_to_join(Joining { instance: Some("i".into()), ..joining(0, "", &[0; 1_000]) });
+        assert_eq!((stage.refused(), stage.kind()[0].0), (refused, kind));
+    }
+}
+
+#[test]
 fn what_a_member_said_before_counts_until_another_record_is_written() {
     let mut stage = Stage::new();
     let joined = stage.joined("", &[0; 1_000]);
     stage.synced(&joined, &[]).unwrap();
     let again = stage.joined(&joined.member, &[]);
     let before = stage.coordinator.kept_bytes();
-    stage.coordinator.sync(at(0), &OneTopic, &"g".into(), syncing(0, &again, &[]));
+    stage.coordinator.sync(at(0), &OneTopic, &"g".into(), syncing(0, &again, &[]), stage.room);
     assert_eq!(stage.refused(), None);
     assert_eq!([before, stage.coordinator.kept_bytes()].map(|bytes| bytes / 1_000), [5, 1]);
+}
+
+#[test]
+fn the_topics_that_a_classic_member_names_count_from_its_join_until_the_next_generation() {
+    let naming = |member: &str, count: usize| {
+        let topics = (0..count).map(|number| format!("{number:04}").into()).collect();
+        let said = Subscription { topics, ..Subscription::default() };
+        Joining { protocols: vec![("range".into(), said.encode())], ..joining(0, member, &[]) }
+    };
+    let (mut stage, first) = Stage::of_one();
+    stage.leave_room(37_990);
+    stage.ask_to_join(naming(&first.member, 1_001));
+    assert_eq!(stage.refused(), Some(FULL), "they are 6 kB as it says them");
+    stage.ask_to_join(naming(&first.member, 1_000));
+    assert_eq!(stage.refused(), None);
+    // It waits for the newcomer, who was only told its id.
+    stage.ask_to_join(Joining { must_know_id: true, ..naming("", 0) });
+    stage.ask_to_join(naming(&first.member, 0));
+    assert_eq!((stage.kind()[0].1, stage.coordinator.kept_bytes() / 1_000), ("PreparingRebalance", 36));
+}
+
+#[test]
+fn a_group_that_has_become_a_classic_one_takes_what_it_does_for_the_next_coordinator() {
+    let (mut stage, _) = Stage::mixed();
+    stage.beat(&beating("m", LEAVING, &[])).unwrap();
+    stage.settle(0);
+    assert_eq!(stage.coordinator.kept_bytes(), stage.compacted().coordinator.kept_bytes());
 }
 
 #[test]

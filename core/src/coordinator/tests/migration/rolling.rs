@@ -43,7 +43,7 @@ impl Client {
             Next::Sync(joined) => {
                 let given = assign(&joined);
                 let given: Vec<_> = given.iter().map(|(member, given)| (member, &given[..])).collect();
-                stage.coordinator.sync(at(0), &OneTopic, &"g".into(), syncing(index, &joined, &given));
+                stage.coordinator.sync(at(0), &OneTopic, &"g".into(), syncing(index, &joined, &given), stage.room);
             }
             Next::Heartbeat => match stage.coordinator.heartbeat(at(0), &"g".into(), (&self.id, None, self.epoch)) {
                 Ok(()) => self.next = Next::Heartbeat,

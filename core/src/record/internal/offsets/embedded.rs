@@ -71,6 +71,13 @@ impl Subscription {
         take_topics(&mut reader, |reader| Plain.take_text(reader))
     }
 
+    /// How many `decode_topics` would give at most, without reading them.
+    pub fn count_topics(bytes: &[u8]) -> usize {
+        let mut reader = Reader::new(bytes);
+        let count = take_version(&mut reader).and_then(|_| Plain.take_count(&mut reader));
+        count.ok().filter(|count| *count <= TOPICS_MAX).map_or(0, |count| reader.left().min(count as usize))
+    }
+
     /// In the latest version.
     pub fn encode(&self) -> Bytes {
         let mut bytes = LATEST_VERSION.to_be_bytes().to_vec();
