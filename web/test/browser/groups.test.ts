@@ -6,7 +6,7 @@ import { BROWSERS } from './drive/browsers.js';
 import { PAGE } from './drive/built.js';
 import { plainOnlyIn } from './drive/effort.js';
 import { cutOff, smallTargets } from './drive/legible.js';
-import { eachTab } from './drive/site.js';
+import { eachTab, oneTab } from './drive/site.js';
 import type { Tab } from './drive/tab.js';
 
 const WORDS = {
@@ -85,3 +85,58 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
     await tab.until('no preview', `return root.querySelector('.reset[open]') && !root.querySelector('.reset td')`);
   });
 });
+
+// Each on a site of its own: its groups would hide those of other tests.
+for (const [language, width] of plainOnlyIn('zh-Hans', [
+  ['en', 1280],
+  ['zh-Hans', 360],
+]))
+  describe.each(BROWSERS)(`many groups and partitions in %s: ${language}, ${width} px`, (_, startBrowser) => {
+    let tab: Tab;
+
+    oneTab(PAGE, startBrowser, async (opened, { origin }) => {
+      tab = opened;
+      await tab.open(`${origin}/`);
+      await tab.has('.cluster-state .dot');
+    });
+
+    test('more are shown on request, and the lag is of all', async () => {
+      const topic = 'wide';
+      await tab.driver.resize(width, 844);
+      await tab.choose('#language', language);
+      await tab.look(
+        `const cluster = await ottla.ready;
+         await cluster.createTopic({ name: of, partitions: 101, replicationFactor: 1 });
+         await cluster.produce({ topic: of, partition: 100, records: Array.from({ length: 7 }, () => ({ value: 'x' })) });
+         await new cluster.client.Kafka().admin().setOffsets({ groupId: of, offsets: [{ topic: of, partition: 0, offset: 0n }] });`,
+        topic,
+      );
+      await tab.show('groups', 'keyboard');
+      const card = `const card = [...root.querySelectorAll('.group')].find(card => card.querySelector('h3 code').textContent === of);`;
+      const rows = `card?.querySelectorAll('.group-offsets tbody tr').length`;
+      await tab.until('a hundred rows', `${card} return ${rows} === 100`, topic);
+      expect(await tab.look(`${card} return card.querySelector('.quiet-words').textContent`, topic)).toMatch(/\b7 /);
+      await tab.tabTo('.more-partitions');
+      expect(await violations(tab)).toEqual([]);
+      await tab.screenshot(`group-more-${language}`);
+      await tab.driver.press('Enter');
+      await tab.until('all rows', `${card} return ${rows} === 101 && card.contains(root.activeElement)`, topic);
+
+      const count = await tab.look<number>(
+        `const admin = new ottla.cluster.client.Kafka().admin();
+         await ottla.cluster.createTopic({ name: of + '-narrow', partitions: 1 });
+         await ottla.cluster.deleteTopic(of);
+         for (let at = 0; at < 21; at++)
+           await admin.setOffsets({ groupId: 'many-' + at, offsets: [{ topic: of + '-narrow', partition: 0, offset: 0n }] });
+         return (await admin.describeGroups()).length;`,
+        topic,
+      );
+      await tab.has('.more-groups', String(count));
+      const cards = `root.querySelectorAll('.group').length`;
+      expect(await tab.look(`return ${cards}`)).toBe(20);
+      await tab.tabTo('.more-groups');
+      await tab.driver.press('Enter');
+      await tab.until('all groups', `return ${cards} === of && root.activeElement?.closest('.group') !== null`, count);
+      expect(tab.errors).toEqual([]);
+    });
+  });

@@ -74,3 +74,11 @@ test('a deletion that has failed is no success by what is done after it', async 
   await wait();
   expect([await deleting, grouping.unanswered]).toEqual([false, 0]);
 });
+
+test('the page’s own group is shown however many stand before it', async () => {
+  const like = cluster.client.groups[0]!;
+  const ids = [...Array.from({ length: 30 }, (_, at) => `g${at}`), 'readers'];
+  cluster.client.groups = ids.map(id => ({ ...like, id }));
+  await wait();
+  expect(grouping.shown.map(({ id }) => id)).toEqual([...ids.slice(0, 20), 'readers']);
+});

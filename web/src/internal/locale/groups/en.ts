@@ -18,6 +18,8 @@ export const groupsEn = {
   'groups.join': 'Add a consumer of {topic}',
   'groups.part': 'Remove one',
   'groups.look': 'Look again',
+  'groups.more.groups': 'Show more groups ({shown} of {all})',
+  'groups.more.partitions': 'Show more partitions ({shown} of {all})',
   'groups.unseen': 'Brokers do not say how the groups are now. The page keeps asking.',
   'groups.seen-at': 'What is shown was true at {time}.',
   'groups.about': '{protocol} protocol, coordinated by broker {broker}',

@@ -19,6 +19,8 @@ export const groupsZhHans: Record<keyof typeof groupsEn, Message> = {
   'groups.join': '添加读取 {topic} 的消费者',
   'groups.part': '移除一个',
   'groups.look': '重新查看',
+  'groups.more.groups': '显示更多组（已显示 {shown}，共 {all}）',
+  'groups.more.partitions': '显示更多分区（已显示 {shown}，共 {all}）',
   'groups.unseen': 'Broker 没有告知各组的现状，页面会继续询问。',
   'groups.seen-at': '这里显示的是 {time} 的情况。',
   'groups.about': '{protocol} 协议，由 Broker {broker} 协调',

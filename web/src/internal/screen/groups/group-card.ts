@@ -13,14 +13,15 @@ import { awaited, failureWords, shownText } from '../fragments.js';
 import { glossary } from '../glossary.js';
 import { rolling } from '../rolling.js';
 import { Screen } from '../screen.js';
-import { MEMBERS_MAX, NAME_MAX, type Grouping } from './grouping.js';
+import { keyOf, MEMBERS_MAX, NAME_MAX, type Grouping } from './grouping.js';
+import { more } from './more.js';
 import { offsetTable } from './offset-table.js';
 
 /** Explained below the groups. */
 const TERMS = ['group', 'last', 'lag', 'goes-on', 'stable'] as const;
 
 export const GROUP_REFUGE: Refuge = {
-  near: control => control.closest('.group')?.querySelector('h3'),
+  near: control => (control.closest('.group') ?? control.parentElement?.previousElementSibling)?.querySelector('h3'),
   otherwise: '#screen-title',
   preventScroll: true,
 };
@@ -53,7 +54,7 @@ export class GroupCard extends Screen {
         ${members > 0 && groups.length > 0 ? html`<p class="quiet-words">${text('groups.shown')}</p>` : nothing}
         ${failure ? html`<p class="failure" role="alert"><span aria-hidden="true">!</span> ${failureWords(failure)}</p>` : nothing}
         ${this.grouping.unanswered > 0 ? awaited() : nothing} ${this.#unseen()}
-        ${groups.length === 0 ? this.#empty() : this.#groups(groups)}
+        ${groups.length === 0 ? this.#empty() : this.#groups()}
         ${glossary(TERMS.map(term => [text(`term.${term}`), text(`term.${term}.words`)]))}
       </section>
     `;
@@ -95,12 +96,16 @@ export class GroupCard extends Screen {
   }
 
   /** By their ids: a form holds a plan, which must not pass to the group that moves up into its place. */
-  #groups(groups: readonly Group[]) {
-    return rolling(
-      groups,
-      ({ id }) => id,
-      group => this.#group(group),
-    );
+  #groups() {
+    const { groups, shown } = this.grouping;
+    return [
+      rolling(
+        shown,
+        ({ id }) => id,
+        group => this.#group(group),
+      ),
+      more('groups', shown, groups, () => this.grouping.showMoreGroups()),
+    ];
   }
 
   #group(group: Group) {
@@ -173,14 +178,10 @@ export class GroupCard extends Screen {
 
 function partitions(all: TopicPartition[]) {
   if (all.length === 0) return html`<span class="none">${text('groups.nothing')}</span>`;
-  return html`<code>${all.map(({ topic, partition }) => `${topic}-${partition}`).join(' ')}</code>`;
+  return html`<code>${all.map(keyOf).join(' ')}</code>`;
 }
 
 function isSame(some: TopicPartition[], others: TopicPartition[]): boolean {
-  const names = (all: TopicPartition[]) =>
-    all
-      .map(({ topic, partition }) => `${topic}-${partition}`)
-      .sort()
-      .join(' ');
+  const names = (all: TopicPartition[]) => all.map(keyOf).sort().join(' ');
   return names(some) === names(others);
 }

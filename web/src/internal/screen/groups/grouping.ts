@@ -21,6 +21,9 @@ export const MEMBERS_MAX = 5;
 export const NAME_MAX = 200;
 /** Of how many partitions at once it is asked what was read last, and since when records wait. */
 const ASKED_MAX = 24;
+/** Shown at first, and with each wish for more. Groups times partitions may be millions of rows. */
+const GROUPS_SHOWN = 20;
+const ROWS_SHOWN = 100;
 
 export class Grouping extends Changing {
   groups: Group[] = [];
@@ -37,6 +40,9 @@ export class Grouping extends Changing {
   /** When a look last succeeded. */
   seenAt: Date | undefined;
   readonly #members: Consumer[] = [];
+  #groupsShown = GROUPS_SHOWN;
+  /** Of the groups of which more were wished for. */
+  readonly #rowsShown = new Map<string, number>();
   #isShown = false;
   /** Looks overtake each other: both by the look's number. */
   #asked = 0;
@@ -54,6 +60,30 @@ export class Grouping extends Changing {
 
   get members(): number {
     return this.#members.length;
+  }
+
+  get shown(): Group[] {
+    return this.#shownOf(this.groups);
+  }
+
+  /** The page's own wherever it stands: who adds a consumer is to see it. */
+  #shownOf(groups: readonly Group[]): Group[] {
+    return groups.filter(({ id }, at) => at < this.#groupsShown || id === OWN_GROUP);
+  }
+
+  showMoreGroups(): void {
+    this.#groupsShown += GROUPS_SHOWN;
+    this.changed();
+  }
+
+  /** How many of its partitions are shown at most. */
+  rowsShown({ id }: Group): number {
+    return this.#rowsShown.get(id) ?? ROWS_SHOWN;
+  }
+
+  showMoreRows(group: Group): void {
+    this.#rowsShown.set(group.id, this.rowsShown(group) + ROWS_SHOWN);
+    this.changed();
   }
 
   /** One more that reads the topic, from its beginning where the group has not read it. */
@@ -106,7 +136,8 @@ export class Grouping extends Changing {
   async #find(): Promise<Partial<Grouping>> {
     const groups = await new this.cluster.client.Kafka({ clientId: 'page' }).admin().describeGroups();
     this.topics = await this.cluster.topics();
-    const [waiting, last] = await Promise.all([this.#waitingOf(groups), this.#lastOf(groups)]);
+    const shown = this.#shownOf(groups);
+    const [waiting, last] = await Promise.all([this.#waitingOf(shown), this.#lastOf(shown)]);
     return { groups, waiting, last, unseen: undefined, seenAt: new Date() };
   }
 
@@ -138,16 +169,18 @@ export class Grouping extends Changing {
   }
 
   /** Records that the group has not read. Of a partition that it has read nothing of, all that there are. */
-  lagOf(group: Group, { topic, partition }: TopicPartition): bigint {
-    const read = group.offsets.find(offset => offset.topic === topic && offset.partition === partition)?.offset;
-    const found = this.topics.find(({ name }) => name === topic)?.partitions[partition];
+  lagOf(group: Group, of: TopicPartition): bigint {
+    const [read, found] = [committed(group, of), this.#partition(of)];
     const lag = found ? found.highWatermark - (read ?? found.logStart) : 0n;
     return lag > 0n ? lag : 0n;
   }
 
+  #partition({ topic, partition }: TopicPartition): Partition | undefined {
+    return indexOf(this.topics, ({ name }) => name).get(topic)?.partitions[partition];
+  }
+
   async #waitingOf(groups: readonly Group[]): Promise<Map<string, Date>> {
-    const isLed = ({ topic, partition }: TopicPartition) =>
-      this.topics.find(({ name }) => name === topic)?.partitions[partition]?.leader !== -1;
+    const isLed = (of: TopicPartition) => this.#partition(of)?.leader !== -1;
     const behind = groups.flatMap(group =>
       group.offsets.filter(of => isLed(of) && this.lagOf(group, of) > 0n).map(of => ({ group: group.id, ...of })),
     );
@@ -167,13 +200,15 @@ export class Grouping extends Changing {
   async #lastOf(groups: readonly Group[]): Promise<Map<string, LastRead>> {
     const asked = groups.flatMap(group =>
       this.partitionsOf(group).flatMap(of => {
-        const read = group.offsets.find(({ topic, partition }) => topic === of.topic && partition === of.partition);
-        return read && of.leader >= 0 ? [{ name: `${group.id} ${of.topic}-${of.partition}`, of, read }] : [];
+        const read = committed(group, of);
+        return read !== undefined && of.leader >= 0
+          ? [{ name: `${group.id} ${of.topic}-${of.partition}`, of, read }]
+          : [];
       }),
     );
     const found = await Promise.all(
       asked.slice(0, ASKED_MAX).map(async ({ name, of, read }) => {
-        const last = await lastRead(this.cluster, of, read.offset).catch(() => undefined);
+        const last = await lastRead(this.cluster, of, read).catch(() => undefined);
         return last === undefined ? [] : [[name, last] as const];
       }),
     );
@@ -201,6 +236,21 @@ export class Grouping extends Changing {
     this.failure = failureOf(error);
     this.changed();
   }
+}
+
+export const keyOf = ({ topic, partition }: TopicPartition): string => `${topic}-${partition}`;
+
+/** Where the group goes on in a partition, if it has said so. */
+export function committed({ offsets }: Group, of: TopicPartition): bigint | undefined {
+  return indexOf(offsets, keyOf).get(keyOf(of))?.offset;
+}
+
+const indexes = new WeakMap<object, Map<string, unknown>>();
+
+/** Made once for each list that a look has brought: none is changed, and each row asks of it. */
+function indexOf<Item>(items: readonly Item[], key: (item: Item) => string): ReadonlyMap<string, Item> {
+  if (!indexes.has(items)) indexes.set(items, new Map(items.map(item => [key(item), item])));
+  return indexes.get(items) as Map<string, Item>;
 }
 
 /** Its members go on while nobody looks, and end with their cluster. */

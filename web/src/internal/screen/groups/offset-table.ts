@@ -8,15 +8,15 @@ import { text } from '../../locale.js';
 import { content } from '../fragments.js';
 import { rolling } from '../rolling.js';
 import { addressOf } from '../screens.js';
-import type { Grouping } from './grouping.js';
+import { committed, keyOf, type Grouping } from './grouping.js';
 import type { LastRead } from './last-read.js';
+import { more } from './more.js';
 
 const VALUE_MAX = 40;
 
-const keyOf = ({ topic, partition }: TopicPartition) => `${topic}-${partition}`;
-
 export function offsetTable(group: Group, grouping: Grouping): TemplateResult | typeof nothing {
-  const rows = grouping.partitionsOf(group);
+  const all = grouping.partitionsOf(group);
+  const rows = all.slice(0, grouping.rowsShown(group));
   if (rows.length === 0) return nothing;
   return html`<div class="scroll" tabindex="0" role="region" aria-label=${text('groups.offsets', { group: group.id })}>
     <table class="group-offsets">
@@ -30,20 +30,20 @@ export function offsetTable(group: Group, grouping: Grouping): TemplateResult | 
       <tbody>
         ${rolling(rows, keyOf, row => {
           const { topic, partition } = row;
-          const isThis = (of: { topic: string; partition: number }) => of.topic === topic && of.partition === partition;
-          const read = group.offsets.find(isThis);
+          const read = committed(group, row);
           return html`<tr>
             <th scope="row"><code>${topic}-${partition}</code></th>
-            <td>${lastWords(row, read?.offset ?? 0n, grouping.last.get(`${group.id} ${topic}-${partition}`))}</td>
+            <td>${lastWords(row, read ?? 0n, grouping.last.get(`${group.id} ${topic}-${partition}`))}</td>
             <td>
               ${isKnown(row) ? behind(grouping.lagOf(group, row), grouping.waiting.get(`${group.id} ${topic}-${partition}`)) : '–'}
-              <span class="quiet-words">${place(row, read?.offset)}</span>
+              <span class="quiet-words">${place(row, read)}</span>
             </td>
           </tr>`;
         })}
       </tbody>
     </table>
-  </div>`;
+  </div>
+  ${more('partitions', rows, all, () => grouping.showMoreRows(group))}`;
 }
 
 function place(partition: Partition, next: bigint | undefined): string {
