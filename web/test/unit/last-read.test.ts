@@ -41,6 +41,7 @@ test('it is the record before the offset, within a batch and before the end of a
 test('where there is none, it is known why', async () => {
   expect(await found(await clusterWith(), 0n)).toBe('nothing');
   expect(await found(await clusterWith(), 3n, 3n)).toBe('deleted');
+  expect(await found(await clusterWith(), 6n)).toBe('beyond');
   // A batch that is gone, one with nothing left in it, and nothing but ends of transactions.
   expect(await found(await clusterWith(([first, , last]) => [first!, last!]), 4n)).toBe('compacted');
   expect(await found(await clusterWith(([first, second]) => [first!, { ...second!, records: [] }]), 4n)).toBe('c');

@@ -37,6 +37,7 @@ export const groupsEn = {
   'groups.last.nothing': 'nothing',
   'groups.last.deleted': 'a record that is deleted',
   'groups.last.compacted': 'a record that is compacted away',
+  'groups.last.beyond': 'a record beyond the end of the log',
   'groups.place': 'read {next} of {end}',
   'groups.unread': 'read none of {end}',
   'reset.title': 'Reset the offsets of {group}',

@@ -38,6 +38,7 @@ export const groupsZhHans: Record<keyof typeof groupsEn, Message> = {
   'groups.last.nothing': '无',
   'groups.last.deleted': '已删除的消息',
   'groups.last.compacted': '压实时已删除的消息',
+  'groups.last.beyond': '超出日志末端的消息',
   'groups.place': '已读 {next}/{end}',
   'groups.unread': '未读，共 {end}',
   'reset.title': '重设 {group} 的位移',

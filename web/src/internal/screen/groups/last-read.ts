@@ -5,7 +5,7 @@ import type { RunningCluster } from '../../cluster.js';
 import { markerOf } from '../../marker.js';
 
 /** A record, or why there is none. */
-export type LastRead = StoredRecord | 'nothing' | 'deleted' | 'compacted';
+export type LastRead = StoredRecord | 'nothing' | 'deleted' | 'compacted' | 'beyond';
 
 /** Ends of transactions are passed over: so many batches are looked at. */
 const BATCHES_MAX = 8;
@@ -20,7 +20,10 @@ export async function lastRead(
   for (let batches = 0; batches < BATCHES_MAX; batches++) {
     if (at < 0n) return 'nothing';
     if (at < logStart) return 'deleted';
-    const [batch] = (await cluster.fetch({ topic, partition, offset: at, maxBytes: 1, maxWaitMs: 0 })).batches;
+    const fetched = await cluster.fetch({ topic, partition, offset: at, maxBytes: 1, maxWaitMs: 0 });
+    // Any offset may be committed, and a log may lose its end.
+    if (at >= fetched.highWatermark) return 'beyond';
+    const [batch] = fetched.batches;
     // What had this offset was compacted with its whole batch.
     if (!batch || batch.baseOffset > at) return 'compacted';
     const found = batch.records.findLast(record => record.offset < offset && !markerOf(batch, record));
