@@ -157,7 +157,7 @@ fn said_bytes(member: &ConsumerMember) -> usize {
     let named = said.subscribed_topic_names.iter().chain(&said.subscribed_topic_regex);
     let protocols = member.classic().into_iter().flat_map(|classic| &classic.supported_protocols);
     let ids = said.client_id.len() + len_of(&said.instance_id) + len_of(&said.rack_id);
-    ids + names_bytes(named) + protocols.map(|it| NAME_BYTES + it.name.len() + it.metadata.len()).sum::<usize>()
+    ids + names_bytes(named) + protocols.map(|it| protocol_bytes(&it.name, &it.metadata)).sum::<usize>()
 }
 
 /// Without its assignments.
@@ -179,10 +179,13 @@ fn assignments_bytes(members: &[MemberMetadata]) -> usize {
     members.iter().map(|member| member.assignment.len()).sum()
 }
 
-/// With the topics that they name, of which the group makes a list when nobody can be refused any more.
 fn protocols_bytes(protocols: &[(Arc<str>, Bytes)]) -> usize {
-    let names = |metadata| 1 + Subscription::count_topics(metadata);
-    protocols.iter().map(|(name, metadata)| NAME_BYTES * names(metadata) + name.len() + metadata.len()).sum()
+    protocols.iter().map(|(name, metadata)| protocol_bytes(name, metadata)).sum()
+}
+
+/// With the topics that it names, of which a classic group makes a list when nobody can be refused any more.
+fn protocol_bytes(name: &str, metadata: &[u8]) -> usize {
+    NAME_BYTES * (1 + Subscription::count_topics(metadata)) + name.len() + metadata.len()
 }
 
 fn names_bytes<'a>(names: impl Iterator<Item = &'a Arc<str>>) -> usize {

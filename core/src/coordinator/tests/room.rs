@@ -9,6 +9,13 @@ use crate::{coordinator::group::consumer::LEAVING, record::internal::offsets::em
 const MIB: usize = 1024 * 1024;
 const FULL: ErrorCode = ErrorCode::GroupMaxSizeReached;
 
+/// So many topics, of six bytes each as it says them.
+fn naming(member: &str, count: usize) -> Joining {
+    let topics = (0..count).map(|number| format!("{number:04}").into()).collect();
+    let said = Subscription { topics, ..Subscription::default() };
+    Joining { protocols: vec![("range".into(), said.encode())], ..joining(0, member, &[]) }
+}
+
 impl Stage {
     /// The groups of its broker take all but so much, whatever it does from here on.
     fn leave_room(&mut self, bytes: usize) {
@@ -129,21 +136,28 @@ fn what_a_member_said_before_counts_until_another_record_is_written() {
 
 #[test]
 fn the_topics_that_a_classic_member_names_count_from_its_join_until_the_next_generation() {
-    let naming = |member: &str, count: usize| {
-        let topics = (0..count).map(|number| format!("{number:04}").into()).collect();
-        let said = Subscription { topics, ..Subscription::default() };
-        Joining { protocols: vec![("range".into(), said.encode())], ..joining(0, member, &[]) }
-    };
     let (mut stage, first) = Stage::of_one();
     stage.leave_room(37_990);
     stage.ask_to_join(naming(&first.member, 1_001));
-    assert_eq!(stage.refused(), Some(FULL), "they are 6 kB as it says them");
+    assert_eq!(stage.refused(), Some(FULL));
     stage.ask_to_join(naming(&first.member, 1_000));
     assert_eq!(stage.refused(), None);
     // It waits for the newcomer, who was only told its id.
     stage.ask_to_join(Joining { must_know_id: true, ..naming("", 0) });
     stage.ask_to_join(naming(&first.member, 0));
     assert_eq!((stage.kind()[0].1, stage.coordinator.kept_bytes() / 1_000), ("PreparingRebalance", 36));
+}
+
+#[test]
+fn named_topics_count_in_a_consumer_group_too_whichever_protocol_has_them() {
+    for (room, refused) in [(38_000, Some(FULL)), (40_000, None)] {
+        let (mut stage, _) = Stage::mixed();
+        let mut both = joining(0, "", &[]);
+        both.protocols.push(("sticky".into(), naming("", 1_000).protocols.remove(0).1));
+        stage.leave_room(room);
+        stage.ask_to_join(both);
+        assert_eq!(stage.refused(), refused);
+    }
 }
 
 #[test]

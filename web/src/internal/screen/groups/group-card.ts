@@ -21,6 +21,7 @@ import { offsetTable } from './offset-table.js';
 const TERMS = ['group', 'last', 'lag', 'goes-on', 'stable'] as const;
 
 export const GROUP_REFUGE: Refuge = {
+  // The button for more groups stands behind the last of them.
   near: control => (control.closest('.group') ?? control.parentElement?.previousElementSibling)?.querySelector('h3'),
   otherwise: '#screen-title',
   preventScroll: true,
