@@ -136,7 +136,7 @@ for (const [language, width] of plainOnlyIn('zh-Hans', [
       expect(await tab.look(`return ${cards}`)).toBe(20);
       await tab.tabTo('.more-groups');
       await tab.driver.press('Enter');
-      await tab.until('all groups', `return ${cards} === of && root.activeElement?.closest('.group') !== null`, count);
+      await tab.until('all groups', `return ${cards} === of && root.activeElement?.matches('.group h3')`, count);
       expect(tab.errors).toEqual([]);
     });
   });
