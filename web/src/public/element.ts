@@ -29,6 +29,8 @@ export class OttlaPlayground extends LitElement {
 
   #session: Session | undefined;
   #home: Home = 'live';
+  /** The address that somebody went to last. */
+  #asked = '';
   #screen: ScreenId = placeAt('').screen;
   /** The topic that the address has. */
   #topic: string | undefined;
@@ -92,6 +94,7 @@ export class OttlaPlayground extends LitElement {
    */
   show(hash: string): void {
     if (!this.#session) return;
+    this.#asked = hash;
     this.#home = this.#labDoor ? homeOf(hash) : 'live';
     this.requestUpdate();
     if (this.#home !== 'live') return void this.#showLab(this.#home, hash);
@@ -148,8 +151,21 @@ export class OttlaPlayground extends LitElement {
     this.#following--;
   }
 
+  /** Waits only for what is not loaded yet: else the home would be drawn once as it was left, whatever its address says. */
   async #openLab(home: 'lab' | 'lessons', hash: string): Promise<void> {
-    // On its own: who stays with the live home does not load it.
+    const lab = this.#lab ?? (await this.#loadLab());
+    const lessons = home === 'lessons' && (lab.lessons ?? (await lab.loadLessons(() => this.#onLabChanged())));
+    // Who did not wait may be back in the Lab, whose world a lesson would take.
+    if (hash !== this.#asked) return;
+    if (lessons) return lessons.openAddress(hash);
+    await lab.session.openAddress(hash);
+    // A world stays open there, and a reload is to find it. No step: Back would never get past it.
+    if (hash === '#lab' && hash === this.#asked && this.address !== hash && this.#following === 1)
+      this.#tellAddress(false);
+  }
+
+  /** On its own: who stays with the live home does not load it. */
+  async #loadLab(): Promise<LabHome> {
     const { LabHome } = await import('../internal/lab/home.js');
     if (!this.#lab) {
       this.#lab = new LabHome(this.#labDoor!);
@@ -157,11 +173,7 @@ export class OttlaPlayground extends LitElement {
       this.#lab.session.watch(() => this.#onLabChanged());
       this.requestUpdate();
     }
-    const isWanted = () => this.#home === home;
-    if (home === 'lessons') return this.#lab.openLessons(hash, () => this.#onLabChanged(), isWanted);
-    await this.#lab.session.openAddress(hash);
-    // A world stays open there, and a reload is to find it. No step: Back would never get past it.
-    if (hash === '#lab' && this.address !== hash && isWanted() && this.#following === 1) this.#tellAddress(false);
+    return this.#lab;
   }
 
   #onSessionChanged(): void {

@@ -302,6 +302,20 @@ test('a lesson goes on after a look at the list, as long as its world is open', 
   expect(await done()).toBe(0);
 });
 
+test('a lesson whose world has given way to another is not shown again, not for a moment', async () => {
+  await openFirst();
+  await takeStep(0, LESSONS[0]!.question);
+  await tab.look('location.hash = of', await writeLink('ottla 1\nseed 7\n'));
+  await tab.has('.about', 'Seed 7');
+  await tab.look(`
+    globalThis.mostDone = 0;
+    const count = () => (mostDone = Math.max(mostDone, root.querySelectorAll('.steps > [data-done]').length));
+    new MutationObserver(count).observe(root, { childList: true, subtree: true });
+    location.hash = '#lesson/1';`);
+  await tab.has('#lesson-do:not(:disabled)');
+  expect(await tab.look('return mostDone')).toBe(0);
+});
+
 test('who leaves a lesson reads on at the title of what comes', async () => {
   await openFirst();
   await tab.click('.place a');

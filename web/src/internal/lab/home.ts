@@ -31,20 +31,15 @@ export class LabHome {
     return home === 'lab' ? this.session.address : (this.lessons?.address ?? '#lessons');
   }
 
-  /** Calls `watcher` when the lessons change, which are loaded with the first address that names them. */
-  async openLessons(hash: string, watcher: () => void, isWanted: () => boolean): Promise<void> {
+  /** With the first address that names them. Calls `watcher` when they change. */
+  async loadLessons(watcher: () => void): Promise<Lessons> {
     const { Lessons, lessonStyles } = await import('../lesson/lessons.js');
-    // Who did not wait for them may be back in the Lab, whose world a lesson would take.
-    if (!isWanted()) return;
-    const isFirst = this.lessons === undefined;
-    this.lessons ??= new Lessons(this.session);
-    const opened = this.lessons.openAddress(hash);
-    if (isFirst) {
-      this.style.replaceSync(`${styles}\n${lessonStyles}`);
+    if (!this.lessons) {
+      this.lessons = new Lessons(this.session);
       this.lessons.watch(watcher);
-      watcher();
+      this.style.replaceSync(`${styles}\n${lessonStyles}`);
     }
-    await opened;
+    return this.lessons;
   }
 
   /** Nothing as long as it is being loaded. */
