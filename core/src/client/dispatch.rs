@@ -204,7 +204,7 @@ impl Question {
             Self::LeaveGroup { member, .. } => leave_group::request(head, member),
             Self::OffsetCommit { member, offsets, .. } => offset_commit::request(head, member, offsets),
             Self::OffsetFetch { member, partitions, is_stable, .. } => {
-                offset_fetch::request(head, member, partitions, *is_stable)
+                offset_fetch::request(head, member, partitions.as_deref(), *is_stable)
             }
             Self::Produce(_)
             | Self::Flush

@@ -125,7 +125,8 @@ pub enum Question {
     OffsetFetch {
         coordinator: BrokerId,
         member: GroupMember,
-        partitions: Vec<(String, PartitionIndex)>,
+        /// `None` asks for all that the group has an offset of.
+        partitions: Option<Vec<(String, PartitionIndex)>>,
         /// UNSTABLE_OFFSET_COMMIT while an open transaction may change one, which who reads from there has to wait for (KIP-447).
         is_stable: bool,
     },

@@ -5,14 +5,10 @@ use std::{pin::pin, time::Duration};
 use futures::{FutureExt, future::select};
 use gloo_timers::future::sleep;
 use ottla_core::{
-    client::{
-        Question, Reply,
-        question::GroupMember,
-        reply::{ClusterMetadata, ListedGroup},
-    },
+    client::{Question, Reply, question::GroupMember, reply::ListedGroup},
     config::topic::OFFSETS_TOPIC,
     error::ErrorCode,
-    ids::{BrokerId, PartitionIndex},
+    ids::BrokerId,
 };
 use ottla_js::error::Refusal;
 
@@ -76,7 +72,6 @@ impl Cluster {
         }
         // One that has not heard yet that it coordinates a group would list none.
         self.known_to_all().await;
-        let partitions = partitions_of(&metadata);
         let mut groups = Vec::new();
         for broker in &metadata.brokers {
             let listed = match self.ask(Question::ListGroups { broker: broker.id }, None).await {
@@ -85,7 +80,7 @@ impl Cluster {
                 _ => continue,
             };
             for group in listed.into_iter().filter(is_meant) {
-                match self.look_at(broker.id, group, &partitions).await {
+                match self.look_at(broker.id, group).await {
                     Ok(view) => groups.push(view),
                     Err(why) if why.retriable => return Err(why),
                     // It is gone, or cannot be described: no member's bytes may hide all other groups.
@@ -100,18 +95,12 @@ impl Cluster {
         &self,
         coordinator: BrokerId,
         ListedGroup { id, kind, .. }: ListedGroup,
-        partitions: &[(String, PartitionIndex)],
     ) -> Result<GroupView, Refusal> {
         let question = Question::DescribeGroup { coordinator, group: id.clone(), kind };
         let Reply::DescribeGroup(group) = self.ask(question, None).await? else { return Err(Refusal::closed()) };
         let member = GroupMember { group: id.clone(), epoch: -1, ..GroupMember::default() };
-        let question = Question::OffsetFetch { coordinator, member, partitions: partitions.to_vec(), is_stable: false };
+        let question = Question::OffsetFetch { coordinator, member, partitions: None, is_stable: false };
         let Reply::OffsetFetch(offsets) = self.ask(question, None).await? else { return Err(Refusal::closed()) };
         Ok(GroupView { id, coordinator, group, offsets })
     }
-}
-
-fn partitions_of(metadata: &ClusterMetadata) -> Vec<(String, PartitionIndex)> {
-    let topics = metadata.topics.iter().filter(|topic| !topic.is_internal);
-    topics.flat_map(|topic| topic.partitions.iter().map(|found| (topic.name.clone(), found.partition))).collect()
 }

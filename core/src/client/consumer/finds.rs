@@ -82,7 +82,7 @@ impl Consumer {
                 }
                 Asked::Committed(partitions) => {
                     let Some(coordinator) = self.membership.coordinator else { continue };
-                    let partitions = partitions.iter().map(|of| (of.topic.to_string(), of.partition)).collect();
+                    let partitions = Some(partitions.iter().map(|of| (of.topic.to_string(), of.partition)).collect());
                     let question =
                         Question::OffsetFetch { coordinator, member: self.as_nobody(), partitions, is_stable: true };
                     all.push((Errand::Find(*call, 0), question));

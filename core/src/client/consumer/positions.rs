@@ -37,7 +37,7 @@ impl Consumer {
             && self.errands.may_begin(Errand::Committed, now.monotonic)
         {
             self.looked_up = unknown.iter().map(|(_, lease, _)| *lease).collect();
-            let partitions = unknown.into_iter().map(|(of, ..)| (of.topic.to_string(), of.partition)).collect();
+            let partitions = Some(unknown.into_iter().map(|(of, ..)| (of.topic.to_string(), of.partition)).collect());
             let question = Question::OffsetFetch { coordinator, member: self.as_reader(), partitions, is_stable: true };
             self.ask(now.monotonic, questions, Errand::Committed, question);
         }

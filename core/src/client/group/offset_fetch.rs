@@ -1,4 +1,4 @@
-//! OffsetFetch by a member, of the partitions that it is to read.
+//! OffsetFetch: by a member, of the partitions that it is to read; by an administrator, of all that a group has read.
 
 use kafka_wire::{
     OffsetFetchRequest, OffsetFetchResponse,
@@ -25,12 +25,12 @@ const MEMBERS_FROM: i16 = 9;
 pub(in crate::client) fn request(
     head: Head<'_>,
     member: &GroupMember,
-    partitions: &[(String, PartitionIndex)],
+    partitions: Option<&[(String, PartitionIndex)]>,
     is_stable: bool,
 ) -> Result<Frame, ClientError> {
     let mut request = OffsetFetchRequest::default();
     request.require_stable = is_stable && head.version >= STABLE_FROM;
-    let asked = by_topic(partitions.iter().cloned());
+    let asked = by_topic(partitions.into_iter().flatten().cloned());
     if head.version < GROUPS_FROM {
         request.group_id = StrBytes::from(member.group.as_str());
         let topics = asked.map(|(name, partitions)| {
@@ -38,7 +38,7 @@ pub(in crate::client) fn request(
             (topic.name, topic.partition_indexes) = (name.into(), partitions);
             topic
         });
-        request.topics = Some(topics.collect());
+        request.topics = partitions.map(|_| topics.collect());
         return head.frame(&request);
     }
     let mut group = OffsetFetchRequestGroup::default();
@@ -54,7 +54,7 @@ pub(in crate::client) fn request(
         (topic.name, topic.partition_indexes) = (name.into(), partitions);
         topic
     });
-    group.topics = Some(topics.collect());
+    group.topics = partitions.map(|_| topics.collect());
     request.groups = vec![group];
     head.frame(&request)
 }
@@ -93,4 +93,35 @@ pub(in crate::client) fn read(answer: &Answer) -> Result<Vec<PartitionOffset>, C
         }
     }
     ClientError::from_answer(error, None).map_or(Ok(offsets), Err)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{
+        effect::Listener,
+        wire::{Api, RequestHead, message},
+    };
+
+    /// How many topics the request names, unless it asks for all.
+    fn named(version: i16, partitions: Option<&[(String, PartitionIndex)]>) -> Result<Option<usize>, ClientError> {
+        let head = Head { api: Api::OffsetFetch, version, correlation: 0, client_id: "c" };
+        let frame = request(head, &GroupMember::default(), partitions, false)?;
+        let (_, body) = RequestHead::decode(frame.to_bytes().slice(4..), Listener::Client, u32::MAX).unwrap();
+        let asked: OffsetFetchRequest = message::decode(body, version).unwrap();
+        Ok(match asked.groups.first() {
+            Some(group) => group.topics.as_ref().map(Vec::len),
+            None => asked.topics.as_ref().map(Vec::len),
+        })
+    }
+
+    #[test]
+    fn all_offsets_are_asked_for_by_null_which_no_partitions_are_not() {
+        for version in 2..=MEMBERS_FROM {
+            assert_eq!(named(version, None), Ok(None), "{version}");
+            assert_eq!(named(version, Some(&[])), Ok(Some(0)), "{version}");
+            assert_eq!(named(version, Some(&[("t".to_owned(), 0)])), Ok(Some(1)), "{version}");
+        }
+        assert_eq!(named(1, None), Err(ClientError::Unsupported(Api::OffsetFetch)));
+    }
 }

@@ -231,7 +231,7 @@ impl Stage {
                 Reply::SyncGroup(write_assignment(&assigned))
             }
             Question::Heartbeat { .. } | Question::LeaveGroup { .. } => Reply::Heartbeat,
-            Question::OffsetFetch { partitions, .. } => {
+            Question::OffsetFetch { partitions: Some(partitions), .. } => {
                 let found = partitions.iter().filter_map(|(_, partition)| self.committed.get(partition).cloned());
                 Reply::OffsetFetch(found.collect())
             }
