@@ -19,8 +19,9 @@ fn broken_in(
     fresh_tree: impl Fn() -> Result<Tree, String>,
     first_error: impl Fn(&Tree) -> Result<Option<String>, String>,
 ) -> Result<Vec<String>, String> {
-    // The first round is of none: a core that does not compile would be blamed on each mutant in turn.
-    let (mut rounds, mut broken) = (vec![Vec::from_iter(all), Vec::new()], Vec::new());
+    let (mut rounds, mut broken) = (vec![Vec::from_iter(all)], Vec::new());
+    // It follows the first error: a core that does not compile would be blamed on each mutant in turn.
+    let mut round_of_none = Some(Vec::new());
     while let Some(round) = rounds.pop() {
         let tree = fresh_tree()?;
         let (mut made, mut later) = (Vec::new(), Vec::new());
@@ -34,12 +35,13 @@ fn broken_in(
         rounds.extend((!later.is_empty()).then_some(later));
         println!("{} at once", made.len());
         match (first_error(&tree)?, &made[..]) {
-            (None, _) => {}
+            (None, _) => continue,
             (Some(error), []) => return Err(format!("the core does not compile as it is: {error}")),
             (Some(error), [mutant]) => broken.push(format!("{}: {error}", mutant.name)),
             // One of them may only need what another takes away.
             (Some(_), _) => rounds.extend(made.chunks(made.len().div_ceil(2)).map(<[_]>::to_vec)),
         }
+        rounds.extend(round_of_none.take());
     }
     Ok(broken)
 }
