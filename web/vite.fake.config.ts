@@ -6,5 +6,5 @@ export default defineConfig({
   root: 'test/browser/fake',
   base: './',
   resolve: { alias: aliases },
-  build: { emptyOutDir: true, target: 'es2022', modulePreload: { polyfill: false } },
+  build: { outDir: '../../../dist-fake', emptyOutDir: true, target: 'es2022', modulePreload: { polyfill: false } },
 });

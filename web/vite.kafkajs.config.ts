@@ -7,6 +7,7 @@ export default defineConfig({
   base: './',
   resolve: { alias: aliases },
   build: {
+    outDir: '../../../dist-kafkajs',
     emptyOutDir: true,
     target: 'es2022',
     assetsInlineLimit: 0,

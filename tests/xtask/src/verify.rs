@@ -1,14 +1,16 @@
 //! `cargo verify`: every suite, then one summary.
+//!
+//! Two lanes run side by side, of about the same length: what cargo runs, and the page with its tests. Within a lane
+//! suites take turns, in the order of their list, but one whose tools are still being got lets the next go first.
 
+mod lane;
 mod licences;
 pub mod log;
-mod runner;
 mod suites;
 mod summary;
-mod turns;
 mod worlds;
 
-use std::{collections::BTreeSet, process::ExitCode, sync::Mutex, time::Instant};
+use std::{collections::BTreeSet, process::ExitCode, time::Instant};
 
 use clap::Args;
 
@@ -16,10 +18,7 @@ use crate::{
     run::group,
     tools::{self, Toolbox},
 };
-use turns::Turns;
-
-/// Suites that run side by side. Each has tests or builds for two cores, but waits for much of its time.
-const RUNNERS: usize = 2;
+use suites::Lane;
 
 #[derive(Debug, Args)]
 pub struct Options {
@@ -66,16 +65,16 @@ pub fn verify(options: &Options) -> ExitCode {
     group::end_all_on_interrupt();
     let start = Instant::now();
     let wanted: BTreeSet<_> = chosen.iter().flat_map(|suite| suite.needs.iter().copied()).collect();
-    let turns = Mutex::new(Turns::new(chosen.clone()));
+    let (cargo, web): (Vec<_>, Vec<_>) = chosen.iter().partition(|suite| suite.lane == Lane::Cargo);
     let toolbox = Toolbox::default();
-    let context = runner::Context { toolbox: &toolbox, effort, must_all_be_there: tools::must_all_be_there() };
-    std::thread::scope(|scope| {
+    let context = lane::Context { toolbox: &toolbox, effort, must_all_be_there: tools::must_all_be_there() };
+    let mut ended = std::thread::scope(|scope| {
         scope.spawn(|| toolbox.get(&wanted));
-        for _ in 0..RUNNERS {
-            scope.spawn(|| runner::run(&context, &turns));
-        }
+        let other = scope.spawn(|| lane::run(&context, web));
+        let mut ended = lane::run(&context, cargo);
+        ended.extend(other.join().expect("a lane has no panic of its own"));
+        ended
     });
-    let mut ended = turns.into_inner().expect("nothing panics under this lock").into_ended();
     ended.sort_by_key(|ended| chosen.iter().position(|suite| suite.name == ended.name));
     summary::summarise(&ended, effort.name(), start.elapsed())
 }

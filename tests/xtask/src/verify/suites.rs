@@ -12,14 +12,10 @@ use crate::{
     tools::{Tool, Toolbox, node, rust},
 };
 
-/// Suites that take turns. The earlier lane goes first (`turns.rs`).
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Lane {
     Cargo,
     Web,
-    Clients,
-    Firefox,
-    Wasm,
 }
 
 /// What a suite does.
@@ -41,7 +37,7 @@ pub struct Suite {
     pub needs: &'static [Tool],
     /// Nobody can be expected to have them: without them it is left out wherever it is.
     pub is_optional: bool,
-    /// A suite without whose success this one has nothing to run on.
+    /// A suite of the same lane without whose success this one has nothing to run on.
     pub after: Option<&'static str>,
     pub work: Work,
 }
@@ -85,22 +81,22 @@ const ALL: &[Suite] = {
             .needs(&[Tool::Linters, Tool::WasmTarget]),
         Suite::new("other systems", Cargo, Full, Programs(clippy_for_other_systems))
             .needs(&[Tool::Linters, Tool::OtherTargets]),
-        Suite::new("benches build", Cargo, Plain, Programs(benches_build)),
-        Suite::new("kcat", Clients, Plain, Programs(with_kcat)).needs(&[Tool::Kcat]),
-        Suite::new("Python's clients", Clients, Plain, Programs(with_python)).needs(&[Tool::Python]),
-        Suite::new("kafkajs", Clients, Plain, Programs(with_kafkajs)).needs(&[Tool::NodePackages]),
+        Suite::new("kcat", Cargo, Plain, Programs(with_kcat)).needs(&[Tool::Kcat]),
+        Suite::new("Python's clients", Cargo, Plain, Programs(with_python)).needs(&[Tool::Python]),
+        Suite::new("kafkajs", Cargo, Plain, Programs(with_kafkajs)).needs(&[Tool::NodePackages]),
         // Go builds its own library first, which alone takes longer than the others have.
-        Suite::new("franz-go", Clients, Full, Programs(with_franz_go)).needs(&[Tool::Go]).optional(),
-        Suite::new("Apache Kafka", Clients, Plain, Programs(with_kafka)).needs(&[Tool::Java, Tool::Maven]),
-        Suite::new("Kafka's own tests", Clients, Plain, Programs(with_kafkas_tests)).needs(&[Tool::Java, Tool::Maven]),
-        Suite::new(DIGESTS, Wasm, Plain, Programs(native_digests)),
-        Suite::new("wasm in Node", Wasm, Plain, Programs(wasm_in_node))
+        Suite::new("franz-go", Cargo, Full, Programs(with_franz_go)).needs(&[Tool::Go]).optional(),
+        Suite::new("Apache Kafka", Cargo, Plain, Programs(with_kafka)).needs(&[Tool::Java, Tool::Maven]),
+        Suite::new("Kafka's own tests", Cargo, Plain, Programs(with_kafkas_tests)).needs(&[Tool::Java, Tool::Maven]),
+        Suite::new("benches build", Cargo, Plain, Programs(benches_build)),
+        Suite::new(DIGESTS, Cargo, Plain, Programs(native_digests)),
+        Suite::new("wasm in Node", Cargo, Plain, Programs(wasm_in_node))
             .needs(&[Tool::WasmTarget, Tool::WasmBindgen, Tool::WasmPack, Tool::NodePackages])
             .after(DIGESTS),
-        Suite::new("wasm in Chromium", Wasm, Plain, Programs(wasm_in_chromium))
+        Suite::new("wasm in Chromium", Cargo, Plain, Programs(wasm_in_chromium))
             .needs(&[Tool::WasmTarget, Tool::WasmBindgen, Tool::WasmPack, Tool::Chromium, Tool::Chromedriver])
             .after(DIGESTS),
-        Suite::new("wasm in Firefox", Wasm, Plain, Programs(wasm_in_firefox))
+        Suite::new("wasm in Firefox", Cargo, Plain, Programs(wasm_in_firefox))
             .needs(&[Tool::WasmTarget, Tool::WasmBindgen, Tool::WasmPack, Tool::Firefox, Tool::Geckodriver])
             .after(DIGESTS),
         Suite::new(PAGE, Web, Plain, Programs(page)).needs(&[Tool::WasmTarget, Tool::NodePackages]),
@@ -110,7 +106,7 @@ const ALL: &[Suite] = {
             .needs(&[Tool::NodePackages, Tool::Chromium, Tool::ChineseFont])
             .after(PAGE),
         // A link goes from one browser to the other.
-        Suite::new("web in Firefox", Firefox, Plain, Programs(web_in_firefox))
+        Suite::new("web in Firefox", Web, Plain, Programs(web_in_firefox))
             .needs(&[Tool::NodePackages, Tool::Firefox, Tool::Chromium, Tool::ChineseFont])
             .after(PAGE),
     ]
@@ -363,12 +359,12 @@ mod tests {
     }
 
     #[test]
-    fn names_are_unique_and_a_suite_comes_after_one_that_is_run() {
+    fn names_are_unique_and_a_suite_comes_after_one_of_its_own_lane() {
         for (at, suite) in ALL.iter().enumerate() {
             assert!(ALL[..at].iter().all(|other| other.name != suite.name), "{}", suite.name);
             if let Some(after) = suite.after {
                 let before = ALL[..at].iter().find(|other| other.name == after).expect("it is in the list, and before");
-                assert!(before.from <= suite.from, "{}", suite.name);
+                assert!(before.lane == suite.lane && before.from <= suite.from, "{}", suite.name);
             }
         }
     }

@@ -6,15 +6,12 @@ import { build } from 'vite';
 
 const WEB = fileURLToPath(new URL('../../../', import.meta.url));
 export const PAGE = `${WEB}dist`;
-
-/** The runs for the two browsers may go side by side: neither takes a page away under the other. */
-const madeHere = (page: string) => `${WEB}dist-tests/${process.env['OTTLA_BROWSER'] ?? 'both'}/${page}`;
-export const FAKE_PAGE = madeHere('fake');
-export const KAFKAJS_PAGE = madeHere('kafkajs');
+export const FAKE_PAGE = `${WEB}dist-fake`;
+export const KAFKAJS_PAGE = `${WEB}dist-kafkajs`;
 
 /** Runs once before all browser tests. */
 export default async function setup(): Promise<void> {
   if (!existsSync(`${PAGE}/index.html`)) throw new Error('web/dist is not there: build the page first');
   for (const page of ['fake', 'kafkajs'])
-    await build({ configFile: `${WEB}vite.${page}.config.ts`, build: { outDir: madeHere(page) }, logLevel: 'error' });
+    await build({ configFile: `${WEB}vite.${page}.config.ts`, logLevel: 'error' });
 }

@@ -1,13 +1,12 @@
-//! Runs one suite after the other, and says how each went.
+//! Suites that take turns.
 
-use std::{process::Command, sync::Mutex, time::Instant};
+use std::{process::Command, time::Instant};
 
 use super::{
     Effort,
     log::{Log, PRINTED_LINES},
     suites::{Suite, Work},
     summary::{Ended, Verdict},
-    turns::{Turn, Turns},
 };
 use crate::{
     run::{self, group},
@@ -21,21 +20,12 @@ pub struct Context<'a> {
     pub must_all_be_there: bool,
 }
 
-/// Until there is no turn for it.
-pub fn run(context: &Context<'_>, turns: &Mutex<Turns>) {
-    // Under one lock, so that a lane stays with its runner.
-    let next = |ended: Option<Ended>| {
-        let mut turns = turns.lock().expect("nothing panics under this lock");
-        if let Some(ended) = ended {
-            turns.end(ended);
-        }
-        turns.begin(|suite| context.toolbox.is_settled(suite.needs))
-    };
-    let mut ended = None;
-    while let Some(turn) = next(ended) {
-        let suite = &turn.suite;
+pub fn run(context: &Context<'_>, mut waiting: Vec<&Suite>) -> Vec<Ended> {
+    let mut ended: Vec<Ended> = Vec::new();
+    while !waiting.is_empty() {
+        let suite = waiting.remove(next(&waiting, |suite| context.toolbox.is_settled(suite.needs)));
         let start = Instant::now();
-        let verdict = match left_out(context, &turn) {
+        let verdict = match left_out(context, suite, &ended) {
             Some(verdict) => verdict,
             None => {
                 println!("── {}", suite.name);
@@ -48,12 +38,19 @@ pub fn run(context: &Context<'_>, turns: &Mutex<Turns>) {
             Verdict::Failed(why) => println!("── {} FAILED: {why}", suite.name),
             Verdict::LeftOut(why) => println!("── {} is LEFT OUT: {why}", suite.name),
         }
-        ended = Some(Ended { name: suite.name, verdict, took });
+        ended.push(Ended { name: suite.name, verdict, took });
     }
+    ended
+}
+
+/// The first whose tools are there and that waits for none of the others; if none is ready, the first of all.
+fn next(waiting: &[&Suite], has_its_tools: impl Fn(&Suite) -> bool) -> usize {
+    let waits = |suite: &Suite| suite.after.is_some_and(|after| waiting.iter().any(|other| other.name == after));
+    waiting.iter().position(|suite| has_its_tools(suite) && !waits(suite)).unwrap_or_default()
 }
 
 /// Why it cannot run, if so.
-fn left_out(context: &Context<'_>, Turn { suite, lacks }: &Turn) -> Option<Verdict> {
+fn left_out(context: &Context<'_>, suite: &Suite, ended: &[Ended]) -> Option<Verdict> {
     if !context.toolbox.is_settled(suite.needs) {
         println!("── {} waits for its tools", suite.name);
     }
@@ -61,7 +58,8 @@ fn left_out(context: &Context<'_>, Turn { suite, lacks }: &Turn) -> Option<Verdi
         let is_unbuilt = suite.needs.iter().any(|&tool| tool.is_essential() && context.toolbox.path_of(tool).is_none());
         return Some(without(missing, is_unbuilt || context.must_all_be_there && !suite.is_optional));
     }
-    lacks.map(|before| Verdict::LeftOut(format!("there is no {before} to run on")))
+    let before = ended.iter().find(|ended| Some(ended.name) == suite.after)?;
+    (before.verdict != Verdict::Passed).then(|| Verdict::LeftOut(format!("there is no {} to run on", before.name)))
 }
 
 fn without(missing: String, must_all_be_there: bool) -> Verdict {
@@ -106,13 +104,30 @@ fn one(command: &mut Command, log: &Log) -> Result<(), String> {
 
 #[cfg(test)]
 mod tests {
-    use std::assert_matches;
+    use std::{assert_matches, time::Duration};
 
     use super::*;
     use crate::{tools::Tool, verify::suites};
 
-    fn turn(name: &str) -> Turn {
-        Turn { suite: suites::all(Effort::Full).into_iter().find(|suite| suite.name == name).unwrap(), lacks: None }
+    fn named<'a>(suites: &'a [Suite], name: &str) -> &'a Suite {
+        suites.iter().find(|suite| suite.name == name).unwrap()
+    }
+
+    #[test]
+    fn a_suite_with_its_tools_goes_before_one_without() {
+        let all = suites::all(Effort::Plain);
+        let waiting = [named(&all, "kcat"), named(&all, "web check"), named(&all, "web unit")];
+        assert_eq!(next(&waiting, |suite| !suite.needs.contains(&Tool::Kcat)), 1);
+        assert_eq!(next(&waiting, |_| true), 0);
+        assert_eq!(next(&waiting, |_| false), 0);
+    }
+
+    #[test]
+    fn a_suite_never_goes_before_the_one_it_comes_after() {
+        let all = suites::all(Effort::Plain);
+        let waiting = [named(&all, "page"), named(&all, "web in Chromium"), named(&all, "wasm in Firefox")];
+        assert_eq!(next(&waiting, |suite| suite.name != "page"), 2);
+        assert_eq!(next(&waiting[1..], |_| true), 0);
     }
 
     #[test]
@@ -126,7 +141,7 @@ mod tests {
         let toolbox = Toolbox::default();
         let context = Context { toolbox: &toolbox, effort: Effort::Fast, must_all_be_there: false };
         toolbox.settle(Tool::NodePackages, Err("a broken lock".to_owned()));
-        let verdict = left_out(&context, &turn("web unit"));
+        let verdict = left_out(&context, named(&suites::all(Effort::Fast), "web unit"), &[]);
         assert_eq!(verdict, Some(Verdict::Failed("a broken lock".to_owned())));
     }
 
@@ -134,9 +149,10 @@ mod tests {
     fn what_nobody_has_to_have_fails_nobody() {
         let toolbox = Toolbox::default();
         let context = Context { toolbox: &toolbox, effort: Effort::Full, must_all_be_there: true };
+        let all = suites::all(Effort::Full);
         toolbox.settle(Tool::Go, Err("no Go".to_owned()));
         toolbox.settle(Tool::Kcat, Err("no kcat".to_owned()));
-        let verdict = |name| left_out(&context, &turn(name));
+        let verdict = |name| left_out(&context, named(&all, name), &[]);
         assert_eq!(verdict("franz-go"), Some(Verdict::LeftOut("no Go".to_owned())));
         assert_eq!(verdict("kcat"), Some(Verdict::Failed("no kcat".to_owned())));
     }
@@ -145,8 +161,10 @@ mod tests {
     fn what_has_nothing_to_run_on_is_left_out_and_not_passed() {
         let toolbox = Toolbox::default();
         let context = Context { toolbox: &toolbox, effort: Effort::Plain, must_all_be_there: true };
-        let suite = Suite { needs: &[], ..turn("web in Chromium").suite };
-        assert_eq!(left_out(&context, &Turn { suite, lacks: None }), None);
-        assert_matches!(left_out(&context, &Turn { suite, lacks: Some("page") }), Some(Verdict::LeftOut(_)));
+        let suite = Suite { needs: &[], ..*named(&suites::all(Effort::Plain), "web in Chromium") };
+        let page = |verdict| [Ended { name: "page", verdict, took: Duration::ZERO }];
+        assert_eq!(left_out(&context, &suite, &page(Verdict::Passed)), None);
+        let verdict = left_out(&context, &suite, &page(Verdict::Failed("it does not build".to_owned())));
+        assert_matches!(verdict, Some(Verdict::LeftOut(_)));
     }
 }
