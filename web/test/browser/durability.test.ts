@@ -20,30 +20,35 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
     await tab.open(`${site.origin}/`);
   });
 
-  // W1, W5.
-  test('a Worker killed at 50 moments loses nothing that was acknowledged', async () => {
-    const found = await tab.look<{ records: number; wrong: unknown[] }>(`${PRELUDE}
+  // W1, W5. A look for each kill: Firefox's driver gives up on one after three minutes, and all 50 may take longer.
+  test('a Worker killed at 50 moments loses nothing that was acknowledged', { timeout: 900_000 }, async () => {
+    await tab.look(`${PRELUDE}
       await Cluster.delete('kills');
       let cluster = await Cluster.start({ name: 'kills' });
       await cluster.createTopic({ name: 't', partitions: 3 });
-      for (let round = 0; round < 50; round++) {
+      const records = () => acknowledged.reduce((sum, { size }) => sum + size, 0);
+      globalThis.killAndStart = async () => {
         const work = [0, 1, 2].map(async partition => {
           for (;;) await send(cluster, partition, 20);
         });
-        const ended = Promise.allSettled(work);
+        let refusals;
+        const ended = Promise.all(work.map(refusal)).then(codes => (refusals = codes));
         // However slow the machine is, there is something to lose.
-        const before = acknowledged.reduce((sum, { size }) => sum + size, 0);
-        while (acknowledged.reduce((sum, { size }) => sum + size, 0) < before + 100) await rest(2);
+        for (const before = records(); records() < before + 100; await rest(2))
+          if (refusals) throw new Error('no records are taken, after ' + records() + ': ' + refusals);
         await rest(15 + Math.random() * 60);
         cluster.kill();
         await ended;
         cluster = await Cluster.start({ name: 'kills' });
-      }
-      const result = { records: acknowledged.reduce((sum, { size }) => sum + size, 0), wrong: await missing(cluster) };
-      await cluster.stop();
-      await Cluster.delete('kills');
-      return result;
-    `);
+      };
+      globalThis.readAndDelete = async () => {
+        const result = { records: records(), wrong: await missing(cluster) };
+        await cluster.stop();
+        await Cluster.delete('kills');
+        return result;
+      };`);
+    for (let round = 0; round < 50; round++) await tab.look('return killAndStart()');
+    const found = await tab.look<{ records: number; wrong: unknown[] }>('return readAndDelete()');
     expect(found.wrong).toEqual([]);
     expect(found.records).toBeGreaterThanOrEqual(5_000);
   });
