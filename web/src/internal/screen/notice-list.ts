@@ -1,4 +1,4 @@
-/** What happened, in words: shown until dismissed, and said once to a screen reader. */
+/** What happened, in words: shown until dismissed, a success only for a while, and said once to a screen reader. */
 
 import { html, nothing, type TemplateResult } from 'lit';
 import { text } from '../locale.js';
