@@ -49,7 +49,10 @@ fn what_was_given_to_it_is_read_without_a_group() {
     let of = || vec![NamedPartition::new("t", 0)];
     assert_eq!(readers[0].ask(Asked::Assign(of())), Ok(ConsumerReply::Done));
     poll_until(&mut readers, "all is read", |readers| readers[0].values == ["a", "b", "c"]);
-    assert_eq!(readers[0].ask(Asked::Seek(of(), SeekTo::offset(2))), Ok(ConsumerReply::Done));
+    assert_eq!(
+        readers[0].ask(Asked::Seek(of().into_iter().map(|of| (of, SeekTo::offset(2))).collect())),
+        Ok(ConsumerReply::Done)
+    );
     let Ok(ConsumerReply::Position(position)) = readers[0].ask(Asked::Position(of().remove(0))) else { panic!() };
     assert_eq!(position.offset, 2);
     readers[0].poll(Duration::from_secs(5)).unwrap();

@@ -9,7 +9,6 @@ pub(super) mod describe_configs;
 pub(super) mod describe_groups;
 pub(super) mod incremental_alter_configs;
 pub(super) mod list_groups;
-pub(super) mod list_offsets;
 
 use super::{ClientError, question::ConfigResource};
 use crate::error::ErrorCode;

@@ -11,7 +11,7 @@
 //!
 //! Differs from the Java consumer
 //! - A listener is no callback: a poll tells what is to be given up, and what is new, in place of records.
-//! - Topics are not created by being read. A name that none can have is refused by `subscribe`, not by a poll.
+//! - Topics are not created by being read. A name that none can have is refused by `subscribe` and `assign`, not by a poll.
 //! - A topic that is made anew is read as any new one is, not from the position in the one before.
 //! - One that is fenced, or that a group of KIP-848 refuses, says so once, and joins again when it subscribes again.
 //! - A leader that assigns twice in one generation has its group join again if topics have changed between the two.
@@ -46,7 +46,7 @@ use std::time::Duration;
 use self::{
     classic::Classic,
     commits::Commits,
-    errand::Errands,
+    errand::{Errands, Lease},
     finds::Find,
     membership::{Membership, Standing},
     partition::Partition,
@@ -56,7 +56,7 @@ use self::{
     topics::Topics,
 };
 pub use self::{
-    errand::{Errand, Lease},
+    errand::Errand,
     error::ConsumerError,
     partition::{NamedPartition, Position},
     poll::{ConsumerRecord, Polled},
@@ -109,8 +109,6 @@ pub struct Consumer {
     topics: Topics,
     partitions: SortedMap<NamedPartition, Partition>,
     last_lease: Lease,
-    /// Partitions that the coordinator is asked of.
-    looked_up: Vec<Lease>,
     sessions: SortedMap<BrokerId, Session>,
     /// Answers to fetches so far.
     arrivals: u64,
@@ -139,7 +137,6 @@ impl Consumer {
             topics: Topics::default(),
             partitions: SortedMap::new(),
             last_lease: Lease::default(),
-            looked_up: Vec::new(),
             sessions: SortedMap::new(),
             arrivals: 0,
             commits: Commits::default(),
@@ -179,10 +176,8 @@ impl Consumer {
             return questions;
         }
         self.give_way(now);
-        let (partitions, finds) = (&self.partitions, &self.finds);
         self.errands.retain_rests(|errand| match errand {
-            Errand::Start(lease) | Errand::Validate(lease) => partitions.values().any(|held| held.lease == *lease),
-            Errand::Find(call, _) => finds.contains_key(call),
+            Errand::Find(call, _) => self.finds.contains_key(call),
             _ => true,
         });
         self.ask_for_coordinator(now, &mut questions);
@@ -203,7 +198,8 @@ impl Consumer {
         if !self.is_closing {
             self.ask_for_topics(now, &mut questions);
             self.doubt();
-            self.look_up(Now { monotonic: now, wall }, &mut questions);
+            self.look_up_committed(now, &mut questions);
+            self.look_up_at_leaders(Now { monotonic: now, wall }, &mut questions);
             self.fetch(now, &mut questions);
         }
         questions
@@ -289,6 +285,8 @@ impl Consumer {
                     self.matching.iter_mut().for_each(|matching| matching.on_told(&told));
                     self.topics.forget_all_but(&told, self.partitions.keys());
                 }
+                let refused = told.topics.iter().filter_map(|topic| topic.error).find(|error| !error.is_retriable());
+                self.problem = self.problem.take().or(refused.map(ClientError::from));
                 self.topics.on_told(now, told);
                 return !self.wants_topics(now, Duration::MAX);
             }
@@ -300,8 +298,8 @@ impl Consumer {
             (_, Reply::ConsumerGroupHeartbeat(told)) => self.on_told(now, told),
             (Errand::Committed, Reply::OffsetFetch(offsets)) => self.on_committed(now, &offsets),
             (_, Reply::OffsetCommit) => self.on_commit_kept(),
-            (Errand::Start(lease), Reply::ListOffsets(found)) => return self.on_start(lease, found),
-            (Errand::Validate(lease), Reply::OffsetForLeaderEpoch(end)) => self.on_validated(lease, end),
+            (_, Reply::LeaderOffsets(found)) => return self.on_starts(errand, found),
+            (_, Reply::OffsetForLeaderEpoch(ends)) => return self.on_validated(errand, ends),
             (Errand::Fetch(broker), Reply::SessionFetch(fetched)) => return self.on_fetched(now, broker, fetched),
             _ => {}
         }
@@ -314,15 +312,10 @@ impl Consumer {
             Errand::Heartbeat if self.is_classic() => self.on_part_failed(errand, why),
             Errand::Heartbeat => self.on_beat_failed(now, why),
             Errand::Commit => self.on_commit_failed(now, why),
-            Errand::Fetch(broker) => self.on_fetch_failed(broker, &why),
+            Errand::Fetch(broker) => self.on_fetch_failed(broker, why),
             Errand::Committed if !self.is_of_coordinator(&why) => self.on_committed_failed(now, why),
             Errand::Coordinator if !why.is_retriable() => _ = self.problem.get_or_insert(why),
-            Errand::Start(lease) | Errand::Validate(lease) if !why.is_retriable_for_readers() => {
-                if let Some((_, partition)) = self.leased(lease) {
-                    partition.problem = Some(why);
-                }
-            }
-            Errand::Validate(_) => self.topics.is_stale = true,
+            Errand::Start(_) | Errand::Validate(_) => self.on_leader_failed(why),
             _ => {}
         }
     }

@@ -6,17 +6,19 @@ use super::{
     ClientError, ClientOptions, Question, Reply,
     admin::{
         consumer_group_describe, create_topics, delete_records, delete_topics, describe_cluster, describe_configs,
-        describe_groups, incremental_alter_configs, list_groups, list_offsets,
+        describe_groups, incremental_alter_configs, list_groups,
     },
+    consumer::NamedPartition,
     fetch,
     group::{
         OFFSETS_BY_NAME_UP_TO, consumer_group_heartbeat, find_coordinator, heartbeat, join_group, leave_group,
         offset_commit, offset_fetch, sync_group,
     },
+    list_offsets,
     message::{Answer, Head},
     metadata::{self, Place},
     offset_for_leader_epoch,
-    question::{ConfigResource, FetchFrom, SessionFetch, SessionPartition},
+    question::{ConfigResource, FetchFrom, Led, OffsetAt, SessionFetch, SessionPartition},
     reply::{ClusterMetadata, GroupType},
 };
 use crate::{effect::Frame, error::ErrorCode, ids::*, wire::Api};
@@ -48,7 +50,7 @@ impl Question {
             Self::ListGroups { .. } => Api::ListGroups,
             Self::DescribeGroup { kind: GroupType::Consumer, .. } => Api::ConsumerGroupDescribe,
             Self::DescribeGroup { kind: GroupType::Classic, .. } => Api::DescribeGroups,
-            Self::ListOffsets { .. } => Api::ListOffsets,
+            Self::ListOffsets { .. } | Self::LeaderOffsets { .. } => Api::ListOffsets,
             Self::DeleteRecords { .. } => Api::DeleteRecords,
             Self::Produce(_) | Self::Flush | Self::Pipeline | Self::Close { .. } => Api::Produce,
             Self::Fetch(_) | Self::SessionFetch(_) => Api::Fetch,
@@ -81,12 +83,14 @@ impl Question {
             Self::CreateTopics { .. } | Self::DeleteTopics { .. } => Target::Controller,
             Self::DescribeConfigs { resource, .. } => resource.target().unwrap_or(Target::Any),
             Self::IncrementalAlterConfigs { resource, .. } => resource.target().unwrap_or(Target::Controller),
-            Self::ListOffsets { topic, partition, .. }
-            | Self::DeleteRecords { topic, partition, .. }
-            | Self::OffsetForLeaderEpoch { topic, partition, .. } => Target::Leader(topic, *partition),
+            Self::ListOffsets { topic, partition, .. } | Self::DeleteRecords { topic, partition, .. } => {
+                Target::Leader(topic, *partition)
+            }
             Self::SessionFetch(fetch) => Target::Broker(fetch.broker),
             Self::Fetch(from) => Target::Leader(&from.topic, from.partition),
-            Self::ListGroups { broker } => Target::Broker(*broker),
+            Self::ListGroups { broker }
+            | Self::LeaderOffsets { broker, .. }
+            | Self::OffsetForLeaderEpoch { broker, .. } => Target::Broker(*broker),
             Self::DescribeGroup { coordinator, .. }
             | Self::ConsumerGroupHeartbeat { coordinator, .. }
             | Self::JoinGroup { coordinator, .. }
@@ -118,12 +122,6 @@ impl Question {
     /// another connection may end, as from the Java client's `Admin`.
     pub(super) fn is_asked_again(&self, error: &ClientError) -> bool {
         match (self.target(), error) {
-            // The epoch is the asker's, and may be of a topic that was made anew since.
-            (_, ClientError::Kafka(ErrorCode::UnknownLeaderEpoch, _))
-                if matches!(self, Self::OffsetForLeaderEpoch { .. }) =>
-            {
-                false
-            }
             (Target::Leader(..), error) => error.is_retriable_for_readers(),
             _ if self.is_asked_once() => false,
             (_, ClientError::Kafka(code, _))
@@ -159,6 +157,8 @@ impl Question {
                 | Self::ListGroups { .. }
                 | Self::DescribeGroup { .. }
                 | Self::SessionFetch(_)
+                | Self::LeaderOffsets { .. }
+                | Self::OffsetForLeaderEpoch { .. }
         )
     }
 
@@ -182,20 +182,15 @@ impl Question {
             }
             Self::DescribeGroup { kind: GroupType::Classic, group, .. } => describe_groups::request(head, group),
             Self::ListOffsets { topic, partition, at } => {
-                let asked = list_offsets::Asked { topic, partition: *partition, at: *at };
-                list_offsets::request(head, asked, place, timeout)
+                list_offsets::request(head, &[led(topic, *partition, place, *at)], timeout)
             }
+            Self::LeaderOffsets { partitions, .. } => list_offsets::request(head, partitions, timeout),
             Self::DeleteRecords { topic, partition, before } => {
                 delete_records::request(head, (topic, *partition), *before, timeout)
             }
             Self::Fetch(from) => fetch::request(head, from, place),
             Self::SessionFetch(fetch) => fetch::session::request(head, fetch),
-            Self::OffsetForLeaderEpoch { topic, partition, epoch, leader_epoch } => offset_for_leader_epoch::request(
-                head,
-                (topic, *partition),
-                *epoch,
-                place.leader_epoch.max(*leader_epoch),
-            ),
+            Self::OffsetForLeaderEpoch { partitions, .. } => offset_for_leader_epoch::request(head, partitions),
             Self::FindCoordinator { group } => find_coordinator::request(head, group),
             Self::ConsumerGroupHeartbeat { beat, .. } => consumer_group_heartbeat::request(head, beat),
             Self::JoinGroup { member, joining, .. } => join_group::request(head, member, joining),
@@ -241,16 +236,17 @@ impl Question {
                 describe_groups::read(answer).map(Reply::DescribeGroup)
             }
             Self::ListOffsets { topic, partition, at } => {
-                let asked = list_offsets::Asked { topic, partition: *partition, at: *at };
-                list_offsets::read(answer, asked).map(Reply::ListOffsets)
+                let told = list_offsets::read(answer, &[led(topic, *partition, place, *at)])?.pop();
+                told.ok_or_else(|| answer.bad())?.1.map(Reply::ListOffsets)
             }
+            Self::LeaderOffsets { partitions, .. } => list_offsets::read(answer, partitions).map(Reply::LeaderOffsets),
             Self::DeleteRecords { topic, partition, .. } => {
                 delete_records::read(answer, (topic, *partition)).map(Reply::DeleteRecords)
             }
             Self::Fetch(from) => fetch::read(answer, from, place).map(Reply::Fetch),
             Self::SessionFetch(fetch) => fetch::session::read(answer, fetch).map(Reply::SessionFetch),
-            Self::OffsetForLeaderEpoch { topic, partition, .. } => {
-                offset_for_leader_epoch::read(answer, (topic, *partition)).map(Reply::OffsetForLeaderEpoch)
+            Self::OffsetForLeaderEpoch { partitions, .. } => {
+                offset_for_leader_epoch::read(answer, partitions).map(Reply::OffsetForLeaderEpoch)
             }
             Self::FindCoordinator { group } => find_coordinator::read(answer, group).map(Reply::Coordinator),
             Self::ConsumerGroupHeartbeat { .. } => {
@@ -307,6 +303,10 @@ impl ConfigResource {
             Self::Broker(id) => Some(Target::Broker(*id)),
         }
     }
+}
+
+fn led(topic: &str, partition: PartitionIndex, place: &Place, asked: OffsetAt) -> Led<OffsetAt> {
+    Led { of: NamedPartition::new(topic, partition), leader_epoch: place.leader_epoch, asked }
 }
 
 /// With `create`, an answer that has a topic that is still being made is none yet.

@@ -78,13 +78,15 @@ pub enum Question {
     Fetch(FetchFrom),
     /// Of all that is read from one broker. Asked once, as what is asked of a coordinator.
     SessionFetch(SessionFetch),
-    /// Where the last epoch up to `epoch` ends in the log of the partition's leader.
+    /// ListOffsets of all that a reader wants to know of one broker. Asked once, like its fetches.
+    LeaderOffsets {
+        broker: BrokerId,
+        partitions: Vec<Led<OffsetAt>>,
+    },
+    /// Where the last epoch up to the one that is asked ends in the broker's logs. Asked once.
     OffsetForLeaderEpoch {
-        topic: String,
-        partition: PartitionIndex,
-        epoch: LeaderEpoch,
-        /// No earlier leader is to answer.
-        leader_epoch: LeaderEpoch,
+        broker: BrokerId,
+        partitions: Vec<Led<LeaderEpoch>>,
     },
     /// Which broker coordinates the group.
     FindCoordinator {
@@ -262,6 +264,15 @@ pub enum OffsetAt {
     MaxTimestamp,
     /// Of the first record that is as late or later.
     Time(Timestamp),
+}
+
+/// What a broker is asked of a partition that it is taken to lead. A question names each once, in order.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Led<T> {
+    pub of: NamedPartition,
+    /// No leader of another epoch is to answer.
+    pub leader_epoch: LeaderEpoch,
+    pub asked: T,
 }
 
 /// Records for any topics and partitions. Each is answered for itself.

@@ -9,7 +9,7 @@ pub use super::producer::{
 
 use bytes::Bytes;
 
-use super::{ClientError, question::PartitionOffset};
+use super::{ClientError, consumer::NamedPartition, question::PartitionOffset};
 use crate::{effect::Address, error::ErrorCode, ids::*, record::Batch, sorted::SortedSet, time::Timestamp};
 
 /// The answer to the question of the same name.
@@ -36,8 +36,8 @@ pub enum Reply {
     Pipeline(Pipeline),
     Fetch(Fetched),
     SessionFetch(SessionFetched),
-    /// An epoch and where it ends. `None`: the leader knows of none so early.
-    OffsetForLeaderEpoch(Option<(LeaderEpoch, Offset)>),
+    LeaderOffsets(Each<Option<FoundOffset>>),
+    OffsetForLeaderEpoch(Each<EpochEnd>),
     Coordinator(BrokerId),
     ConsumerGroupHeartbeat(MemberTold),
     JoinGroup(Joined),
@@ -51,6 +51,12 @@ pub enum Reply {
     /// To all that is asked of a transaction.
     Transaction,
 }
+
+/// Of every partition that was asked about, in any order.
+pub type Each<T> = Vec<(NamedPartition, Result<T, ClientError>)>;
+
+/// An epoch and where it ends. `None`: the leader knows of none so early.
+pub type EpochEnd = Option<(LeaderEpoch, Offset)>;
 
 /// What a coordinator tells a member.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -2,6 +2,7 @@
 
 mod failures;
 mod hostile;
+mod led;
 mod metadata;
 mod produce;
 mod questions;

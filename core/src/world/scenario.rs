@@ -44,7 +44,7 @@ use crate::{sorted::SortedSet, time::Instant};
 pub const VERSION: u32 = 1;
 /// Which engine this is, as journals name it. The number behind the version rises when worlds come to other digests than
 /// before: the test of the lessons insists on that where it sees it.
-pub const BUILD: &str = concat!(env!("CARGO_PKG_VERSION"), "+22");
+pub const BUILD: &str = concat!(env!("CARGO_PKG_VERSION"), "+23");
 /// Of a whole text, in bytes.
 pub const TEXT_BYTES_MAX: usize = 2 * 1024 * 1024;
 

@@ -38,7 +38,7 @@ enum JsAsked {
     Pattern { regex: String },
     Assign { partitions: Vec<JsPartition> },
     Poll { within_ms: u32 },
-    Seek { partitions: Vec<JsPartition>, to: JsSeekTo, leader_epoch: Option<LeaderEpoch> },
+    Seek { places: Vec<JsPlace> },
     Pause { partitions: Vec<JsPartition> },
     Resume { partitions: Vec<JsPartition> },
     Assignment {},
@@ -53,6 +53,25 @@ enum JsAsked {
 #[derive(Deserialize)]
 #[serde(transparent)]
 struct Preserved(#[serde(with = "serde_wasm_bindgen::preserve")] JsValue);
+
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct JsPlace {
+    of: JsPartition,
+    to: JsSeekTo,
+    leader_epoch: Option<LeaderEpoch>,
+}
+
+impl From<JsPlace> for (NamedPartition, SeekTo) {
+    fn from(JsPlace { of, to, leader_epoch: epoch }: JsPlace) -> Self {
+        let to = match to {
+            JsSeekTo::Offset(offset) => SeekTo::Position(Position { offset, epoch }),
+            JsSeekTo::Beginning => SeekTo::Beginning,
+            JsSeekTo::End => SeekTo::End,
+        };
+        (of.into(), to)
+    }
+}
 
 #[derive(Deserialize)]
 #[serde(rename_all = "lowercase")]
@@ -101,14 +120,7 @@ pub fn asked(what: JsValue) -> Result<Asked, Refusal> {
         JsAsked::Pattern { regex } => Asked::Subscribe(Subscription::Pattern(regex)),
         JsAsked::Assign { partitions } => Asked::Assign(all(partitions)),
         JsAsked::Poll { within_ms } => Asked::Poll { within: millis(within_ms) },
-        JsAsked::Seek { partitions, to, leader_epoch: epoch } => {
-            let to = match to {
-                JsSeekTo::Offset(offset) => SeekTo::Position(Position { offset, epoch }),
-                JsSeekTo::Beginning => SeekTo::Beginning,
-                JsSeekTo::End => SeekTo::End,
-            };
-            Asked::Seek(all(partitions), to)
-        }
+        JsAsked::Seek { places } => Asked::Seek(places.into_iter().map(Into::into).collect()),
         JsAsked::Pause { partitions } => Asked::Pause(all(partitions)),
         JsAsked::Resume { partitions } => Asked::Resume(all(partitions)),
         JsAsked::Assignment {} => Asked::Assignment,

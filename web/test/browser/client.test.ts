@@ -143,6 +143,8 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
     ['commitOffsets()', 'abcd', 2],
     ['seek({ ...place, offset: 3n })', 'abd', undefined],
     ["seek({ ...place, offset: 'earliest' })", 'ababcd', undefined],
+    ['seek([{ ...place, offset: 3n }])', 'abd', undefined],
+    ['seek([{ ...place, offset: 3n }, { ...place, partition: 7, offset: 0n }]).catch(() => {})', 'abcd', undefined],
     ['seek({ ...place, offset: -1n }).catch(() => {})', 'abcd', undefined],
     ["pause([place]).then(() => rest(200)).then(() => (had += '-', consumer.resume([place])))", 'ab-cd', undefined],
     ["assign([]).then(() => rest(200)).then(() => (had += '-', consumer.assign([place])))", 'ab-abcd', undefined],

@@ -24,7 +24,7 @@ function consumerOf(...polls: bigint[][]) {
 }
 
 const seeks = (asked: object[]) => asked.flatMap(what => ('seek' in what ? [what.seek] : []));
-const seekTo = (offset: bigint) => ({ partitions: [{ topic: 't', partition: 0 }], to: { offset }, leaderEpoch: 3 });
+const seekTo = (offset: bigint) => ({ places: [{ of: { topic: 't', partition: 0 }, to: { offset }, leaderEpoch: 3 }] });
 
 test('an expression stands for the topics that match it, whoever does the matching', async () => {
   const { asked, consumer } = consumerOf([]);

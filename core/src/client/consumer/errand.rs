@@ -16,11 +16,11 @@ const REST_MAX: Duration = Duration::from_secs(1);
 
 /// Names a partition for as long as it is read: an answer that was asked for before it was given up is nobody's.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Lease(u64);
+pub(super) struct Lease(u64);
 
 impl Lease {
     /// Of the last one that was given, which it becomes.
-    pub(super) fn next(&mut self) -> Self {
+    pub fn next(&mut self) -> Self {
         self.0 += 1;
         *self
     }
@@ -44,10 +44,10 @@ pub enum Errand {
     /// How far the group has read what is new to the member.
     Committed,
     Commit,
-    /// Where a partition begins or ends.
-    Start(Lease),
-    /// Whether a partition's new leader has what was read.
-    Validate(Lease),
+    /// Where partitions that the broker leads begin or end.
+    Start(BrokerId),
+    /// Whether it has what was read of those that it has begun to lead.
+    Validate(BrokerId),
     Fetch(BrokerId),
     /// One of the offsets that a call asks for.
     Find(CallId, u32),

@@ -33,6 +33,9 @@ impl Consumer {
                 continue;
             }
             let broker = partition.nearer(now).unwrap_or(leader);
+            if !self.errands.may_begin(Errand::Fetch(broker), now) {
+                continue;
+            }
             if partition.buffer.is_some() {
                 buffered.insert(broker);
             } else if let Place::At(Position { offset, .. }) = partition.place {
@@ -42,8 +45,7 @@ impl Consumer {
             }
         }
         for (broker, partitions) in wanted {
-            let errand = Errand::Fetch(broker);
-            if buffered.contains(&broker) || !self.errands.may_begin(errand, now) {
+            if buffered.contains(&broker) {
                 continue;
             }
             let config = &self.options.config;
@@ -68,7 +70,7 @@ impl Consumer {
                 isolation: config.isolation,
                 rack: config.rack.clone(),
             };
-            self.ask(now, questions, errand, Question::SessionFetch(fetch));
+            self.ask(now, questions, Errand::Fetch(broker), Question::SessionFetch(fetch));
         }
     }
 
@@ -89,13 +91,9 @@ impl Consumer {
         is_well
     }
 
-    pub(super) fn on_fetch_failed(&mut self, broker: BrokerId, why: &ClientError) {
-        self.sessions.entry(broker).or_default().on_error(why);
-        if matches!(why, ClientError::BadAnswer(_) | ClientError::Unsupported(_)) {
-            self.problem.get_or_insert_with(|| why.clone());
-        }
-        // Whoever does not answer may not lead any more.
-        self.topics.is_stale = true;
+    pub(super) fn on_fetch_failed(&mut self, broker: BrokerId, why: ClientError) {
+        self.sessions.entry(broker).or_default().on_error(&why);
+        self.on_leader_failed(why);
         for partition in self.partitions.values_mut() {
             partition.nearer.take_if(|(nearer, _)| *nearer == broker);
         }

@@ -32,7 +32,8 @@ pub enum Asked {
     Poll {
         within: Duration,
     },
-    Seek(Vec<NamedPartition>, SeekTo),
+    /// All of them, or none.
+    Seek(Vec<(NamedPartition, SeekTo)>),
     Pause(Vec<NamedPartition>),
     Resume(Vec<NamedPartition>),
     Assignment,
@@ -107,11 +108,8 @@ impl ConsumerMachine {
         }
         let done = match what {
             Asked::Subscribe(to) => consumer.subscribe(now, to),
-            Asked::Assign(partitions) => {
-                consumer.assign(now, partitions);
-                Ok(())
-            }
-            Asked::Seek(partitions, to) => partitions.iter().try_for_each(|of| consumer.seek(of, to)),
+            Asked::Assign(partitions) => consumer.assign(now, partitions),
+            Asked::Seek(places) => consumer.seek_all(&places),
             Asked::Pause(partitions) => partitions.iter().try_for_each(|of| consumer.pause(of)),
             Asked::Resume(partitions) => partitions.iter().try_for_each(|of| consumer.resume(of)),
             Asked::Assignment => {

@@ -2,7 +2,10 @@
 
 use std::{sync::Arc, time::Duration};
 
-use super::{buffer::Buffer, errand::Lease};
+use super::{
+    buffer::Buffer,
+    errand::{Errand, Lease},
+};
 use crate::{client::ClientError, config::consumer::OffsetReset, ids::*, time::Instant};
 
 /// A partition as applications know it.
@@ -53,6 +56,8 @@ pub(super) struct Partition {
     /// Of the topic that its place is in: as a coordinator has named it, or else as a leader has served it. Zero: not known yet.
     pub topic_id: TopicId,
     pub place: Place,
+    /// Whose answer is to settle its place. Any other's is to what was asked before a seek, or of an earlier leader.
+    pub awaits: Option<Errand>,
     /// Why it has no position, for the next poll.
     pub problem: Option<ClientError>,
     /// Whose log the position is known to fit, or is being asked about.
@@ -78,6 +83,7 @@ impl Partition {
             lease,
             topic_id,
             place,
+            awaits: None,
             problem: None,
             leader_epoch: -1,
             may_be_ahead_until: Instant::default(),
@@ -97,9 +103,9 @@ impl Partition {
         }
     }
 
-    /// Goes on from there. What was fetched is of elsewhere.
+    /// Goes on from there. What was fetched or asked is of elsewhere.
     pub fn move_to(&mut self, place: Place) {
-        (self.place, self.problem, self.buffer) = (place, None, None);
+        (self.place, self.awaits, self.problem, self.buffer) = (place, None, None, None);
     }
 
     /// Whom to read from, if not from its leader.

@@ -3,17 +3,17 @@
 
 use super::{
     Consumer, ConsumerError,
-    errand::{Errand, Lease},
+    errand::Errand,
     partition::{NamedPartition, Partition, Place, Position},
 };
 use crate::{
     client::{
         ClientError, Question,
-        question::{OffsetAt, PartitionOffset},
-        reply::FoundOffset,
+        question::{Led, OffsetAt, PartitionOffset},
+        reply::{Each, EpochEnd, FoundOffset},
     },
     config::consumer::{IsolationLevel, OffsetReset},
-    ids::{LeaderEpoch, Offset},
+    ids::BrokerId,
     time::{self, Instant, Now, Timestamp},
 };
 
@@ -24,44 +24,62 @@ impl Consumer {
         if config.group.is_empty() { Place::Reset(config.offset_reset) } else { Place::Committed }
     }
 
-    /// What its coordinator, or partitions' leaders, are asked of them.
-    pub(super) fn look_up(&mut self, now: Now, questions: &mut Vec<(Errand, Question)>) {
-        let named = |place: &dyn Fn(&Partition) -> bool| {
-            let found = self.partitions.iter().filter(|(_, partition)| !partition.is_revoked && place(partition));
-            found.map(|(of, partition)| (of.clone(), partition.lease, partition.place)).collect::<Vec<_>>()
-        };
-        let unknown = named(&|partition| partition.place == Place::Committed);
-        let elsewhere = named(&|partition| !matches!(partition.place, Place::Committed | Place::At(_)));
-        if let Some(coordinator) = self.membership.coordinator
-            && !unknown.is_empty()
-            && self.errands.may_begin(Errand::Committed, now.monotonic)
-        {
-            self.looked_up = unknown.iter().map(|(_, lease, _)| *lease).collect();
-            let partitions = Some(unknown.into_iter().map(|(of, ..)| (of.topic.to_string(), of.partition)).collect());
-            let question = Question::OffsetFetch { coordinator, member: self.as_reader(), partitions, is_stable: true };
-            self.ask(now.monotonic, questions, Errand::Committed, question);
+    /// Asks the coordinator where the group was.
+    pub(super) fn look_up_committed(&mut self, now: Instant, questions: &mut Vec<(Errand, Question)>) {
+        let may_ask = self.errands.may_begin(Errand::Committed, now);
+        let Some(coordinator) = self.membership.coordinator.filter(|_| may_ask) else { return };
+        let mut unknown = Vec::new();
+        for (of, partition) in self.partitions.iter_mut().filter(|(_, partition)| partition.place == Place::Committed) {
+            partition.awaits = (!partition.is_revoked).then_some(Errand::Committed);
+            unknown.extend(partition.awaits.map(|_| (of.topic.to_string(), of.partition)));
         }
-        for (of, lease, place) in elsewhere {
-            let (topic, partition) = (of.topic.to_string(), of.partition);
-            if let Some(at) = self.offset_at(now.wall, place) {
-                let question = Question::ListOffsets { topic, partition, at };
-                self.ask(now.monotonic, questions, Errand::Start(lease), question);
-            } else if let Place::Unsure(Position { epoch: Some(epoch), .. }) = place {
-                let leader_epoch = self.topics.leader(&of).map_or(-1, |(_, epoch)| epoch);
-                let question = Question::OffsetForLeaderEpoch { topic, partition, epoch, leader_epoch };
-                self.ask(now.monotonic, questions, Errand::Validate(lease), question);
-            }
+        if !unknown.is_empty() {
+            let (member, partitions) = (self.as_reader(), Some(unknown));
+            let question = Question::OffsetFetch { coordinator, member, partitions, is_stable: true };
+            self.ask(now, questions, Errand::Committed, question);
         }
     }
 
-    /// `None`: its leader is not who knows.
-    fn offset_at(&self, wall: Timestamp, place: Place) -> Option<OffsetAt> {
-        match place {
+    /// Asks each leader of all its partitions at once: every answer is a turn, and a turn looks at every partition.
+    pub(super) fn look_up_at_leaders(&mut self, now: Now, questions: &mut Vec<(Errand, Question)>) {
+        let (wall, now, latest) = (now.wall, now.monotonic, self.latest());
+        let start = |place| match place {
             Place::Reset(OffsetReset::Earliest) => Some(OffsetAt::Earliest),
-            Place::Reset(OffsetReset::Latest | OffsetReset::ByDuration(_)) => Some(self.latest()),
+            Place::Reset(OffsetReset::Latest | OffsetReset::ByDuration(_)) => Some(latest),
             Place::Within(ago, _) => Some(OffsetAt::Time(Timestamp((wall.0 - time::long_millis(ago)).max(0)))),
             _ => None,
+        };
+        for (broker, partitions) in self.by_leader(now, Errand::Start, start) {
+            self.ask(now, questions, Errand::Start(broker), Question::LeaderOffsets { broker, partitions });
         }
+        let doubted = |place| if let Place::Unsure(position) = place { position.epoch } else { None };
+        for (broker, partitions) in self.by_leader(now, Errand::Validate, doubted) {
+            self.ask(now, questions, Errand::Validate(broker), Question::OffsetForLeaderEpoch { broker, partitions });
+        }
+    }
+
+    /// What is to be `asked` of the leaders that may be sent on the errand now. Those partitions await it from here on.
+    fn by_leader<T>(
+        &mut self,
+        now: Instant,
+        errand: fn(BrokerId) -> Errand,
+        asked: impl Fn(Place) -> Option<T>,
+    ) -> Vec<(BrokerId, Vec<Led<T>>)> {
+        let mut all: Vec<(BrokerId, Vec<Led<T>>)> = Vec::new();
+        for (of, partition) in self.partitions.iter_mut() {
+            if let Some(asked) = asked(partition.place).filter(|_| !partition.is_revoked)
+                && let Some((broker, leader_epoch)) = self.topics.leader(of)
+                && self.errands.may_begin(errand(broker), now)
+            {
+                partition.awaits = Some(errand(broker));
+                let led = Led { of: of.clone(), leader_epoch, asked };
+                match all.iter_mut().find(|(other, _)| *other == broker) {
+                    Some((_, partitions)) => partitions.push(led),
+                    None => all.push((broker, vec![led])),
+                }
+            }
+        }
+        all
     }
 
     /// Of the next record that is to be given out.
@@ -73,32 +91,45 @@ impl Consumer {
     }
 
     pub(super) fn on_committed(&mut self, now: Instant, offsets: &[PartitionOffset]) {
-        let reset = self.options.config.offset_reset;
-        // What it has since then was not asked about.
-        let looked_up = std::mem::take(&mut self.looked_up);
-        let is_told =
-            |partition: &Partition| partition.place == Place::Committed && looked_up.contains(&partition.lease);
-        for (of, partition) in self.partitions.iter_mut().filter(|(_, partition)| is_told(partition)) {
-            let found = offsets.iter().find(|offset| offset.is(&of.topic, of.partition));
-            partition.place = match found {
-                Some(found) => Place::At(Position { offset: found.offset, epoch: found.leader_epoch }),
-                None => Place::Reset(reset),
-            };
+        let awaits = Some(Errand::Committed);
+        for found in offsets {
+            let partition = self.partitions.get_mut(&NamedPartition::new(&found.topic, found.partition));
+            if let Some(partition) = partition.filter(|partition| partition.awaits == awaits) {
+                partition.place = Place::At(Position { offset: found.offset, epoch: found.leader_epoch });
+            }
+        }
+        for partition in self.partitions.values_mut().filter(|partition| partition.awaits == awaits) {
+            if partition.place == Place::Committed {
+                partition.place = Place::Reset(self.options.config.offset_reset);
+            }
+            partition.awaits = None;
             // Who committed it may have read it of another leader.
             (partition.leader_epoch, partition.may_be_ahead_until) = (-1, now + self.options.api_timeout);
         }
     }
 
-    /// Whether it was told what it asked for.
-    pub(super) fn on_start(&mut self, lease: Lease, found: Option<FoundOffset>) -> bool {
-        let Some((_, partition)) = self.leased(lease) else { return true };
-        partition.move_to(match (partition.place, found.map(|found| found.offset)) {
-            (Place::Reset(OffsetReset::ByDuration(ago)), Some(end)) => Place::Within(ago, end),
-            (Place::Reset(_), Some(offset)) => Place::At(Position::at(offset)),
-            (Place::Within(_, end), first) => Place::At(Position::at(first.map_or(end, |first| first.min(end)))),
-            _ => return false,
-        });
-        true
+    /// Whether it was told all that it asked for.
+    pub(super) fn on_starts(&mut self, errand: Errand, told: Each<Option<FoundOffset>>) -> bool {
+        let mut is_well = true;
+        for (of, found) in told {
+            let Some(partition) = self.awaiting(errand, &of) else { continue };
+            match (partition.place, found.map(|found| found.map(|found| found.offset))) {
+                (Place::Reset(OffsetReset::ByDuration(ago)), Ok(Some(end))) => {
+                    partition.move_to(Place::Within(ago, end))
+                }
+                (Place::Reset(_), Ok(Some(offset))) => partition.move_to(Place::At(Position::at(offset))),
+                (Place::Within(_, end), Ok(first)) => {
+                    partition.move_to(Place::At(Position::at(first.map_or(end, |first| first.min(end)))));
+                }
+                (_, found) => {
+                    is_well = false;
+                    if let Err(why) = found {
+                        self.on_not_told(&of, why);
+                    }
+                }
+            }
+        }
+        is_well
     }
 
     /// Has those asked about whose leader is another than the one that their last record came from.
@@ -113,35 +144,57 @@ impl Consumer {
                 Place::At(position) if position.epoch.is_some_and(|read| read < epoch) => {
                     partition.place = Place::Unsure(position);
                 }
+                Place::Committed => {}
                 // What is being asked was asked of the leader before.
-                Place::Unsure(_) => partition.lease = self.last_lease.next(),
-                _ => {}
+                _ => partition.awaits = None,
             }
         }
     }
 
-    /// `end`: the last epoch of the leader's log up to the one that was read, and where it ends.
-    pub(super) fn on_validated(&mut self, lease: Lease, end: Option<(LeaderEpoch, Offset)>) {
-        let reset = self.options.config.offset_reset;
-        let Some((of, partition)) = self.leased(lease) else { return };
-        let Place::Unsure(position) = partition.place else { return };
-        match end {
-            Some((_, end)) if end >= position.offset => partition.move_to(Place::At(position)),
-            Some((epoch, end)) if reset != OffsetReset::None => {
-                partition.move_to(Place::At(Position { offset: end, epoch: Some(epoch) }));
+    /// Of each partition the last epoch of the leader's log up to the one that was read. Whether all were told.
+    pub(super) fn on_validated(&mut self, errand: Errand, told: Each<EpochEnd>) -> bool {
+        let (reset, mut is_well) = (self.options.config.offset_reset, true);
+        for (of, end) in told {
+            let Some(partition) = self.awaiting(errand, &of) else { continue };
+            let Place::Unsure(position) = partition.place else { continue };
+            match end {
+                Ok(Some((_, end))) if end >= position.offset => partition.move_to(Place::At(position)),
+                Ok(Some((epoch, end))) if reset != OffsetReset::None => {
+                    partition.move_to(Place::At(Position { offset: end, epoch: Some(epoch) }));
+                }
+                Ok(None) if reset != OffsetReset::None => partition.move_to(Place::Reset(reset)),
+                Ok(end) => {
+                    partition.move_to(Place::Reset(OffsetReset::None));
+                    let (offset, diverges_at) = (position.offset, end.map(|(_, end)| end));
+                    partition.problem = Some(ConsumerError::Truncated { of, offset, diverges_at }.into());
+                }
+                Err(why) => {
+                    is_well = false;
+                    self.on_not_told(&of, why);
+                }
             }
-            None if reset != OffsetReset::None => partition.move_to(Place::Reset(reset)),
-            end => {
-                partition.place = Place::Reset(OffsetReset::None);
-                let (offset, diverges_at) = (position.offset, end.map(|(_, end)| end));
-                partition.problem = Some(ConsumerError::Truncated { of, offset, diverges_at }.into());
-            }
+        }
+        is_well
+    }
+
+    fn awaiting(&mut self, errand: Errand, of: &NamedPartition) -> Option<&mut Partition> {
+        self.partitions.get_mut(of).filter(|partition| partition.awaits == Some(errand))
+    }
+
+    fn on_not_told(&mut self, of: &NamedPartition, why: ClientError) {
+        if why.is_retriable_for_readers() {
+            self.topics.is_stale = true;
+        } else if let Some(partition) = self.partitions.get_mut(of) {
+            partition.problem = Some(why);
         }
     }
 
-    pub(super) fn leased(&mut self, lease: Lease) -> Option<(NamedPartition, &mut Partition)> {
-        let found = self.partitions.iter_mut().find(|(_, partition)| partition.lease == lease);
-        found.map(|(of, partition)| (of.clone(), partition))
+    /// A broker has not answered what it was asked as a leader: it may be none any more.
+    pub(super) fn on_leader_failed(&mut self, why: ClientError) {
+        if matches!(why, ClientError::BadAnswer(_) | ClientError::Unsupported(_)) {
+            self.problem.get_or_insert(why);
+        }
+        self.topics.is_stale = true;
     }
 
     /// Why a partition has no position; or those that nobody has said of where to read them.

@@ -25,22 +25,34 @@ impl SeekTo {
     pub fn offset(offset: Offset) -> Self {
         Self::Position(Position::at(offset))
     }
+
+    fn place(self) -> Result<Place, ClientError> {
+        match self {
+            Self::Position(Position { offset: ..0, .. }) => Err(ClientError::Invalid("an offset is 0 or more")),
+            Self::Position(Position { offset, epoch }) => {
+                Ok(Place::At(Position { offset, epoch: epoch.filter(|epoch| *epoch >= 0) }))
+            }
+            Self::Beginning => Ok(Place::Reset(OffsetReset::Earliest)),
+            Self::End => Ok(Place::Reset(OffsetReset::Latest)),
+        }
+    }
 }
 
 impl Consumer {
+    /// All of them, or none.
+    ///
     /// # Errors
     /// `NotAssigned`, here and below.
+    pub fn seek_all(&mut self, places: &[(NamedPartition, SeekTo)]) -> Result<(), ClientError> {
+        for (of, to) in places {
+            to.place()?;
+            self.assigned(of)?;
+        }
+        places.iter().try_for_each(|(of, to)| self.seek(of, *to))
+    }
+
     pub fn seek(&mut self, of: &NamedPartition, to: SeekTo) -> Result<(), ClientError> {
-        let place = match to {
-            SeekTo::Position(Position { offset: ..0, .. }) => {
-                return Err(ClientError::Invalid("an offset is 0 or more"));
-            }
-            SeekTo::Position(Position { offset, epoch }) => {
-                Place::At(Position { offset, epoch: epoch.filter(|epoch| *epoch >= 0) })
-            }
-            SeekTo::Beginning => Place::Reset(OffsetReset::Earliest),
-            SeekTo::End => Place::Reset(OffsetReset::Latest),
-        };
+        let place = to.place()?;
         // What is being asked of it was asked of another place.
         let (lease, is_by_ids) = (self.last_lease.next(), self.membership.target.is_by_ids());
         let partition = self.assigned(of)?;

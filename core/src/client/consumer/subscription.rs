@@ -128,7 +128,13 @@ impl Consumer {
     }
 
     /// All that it reads from now on, without a group's say. What it had already goes on where it was.
-    pub fn assign(&mut self, now: Instant, partitions: Vec<NamedPartition>) {
+    ///
+    /// # Errors
+    /// `InvalidTopicException`.
+    pub fn assign(&mut self, now: Instant, partitions: Vec<NamedPartition>) -> Result<(), ClientError> {
+        if let Some(why) = partitions.iter().find_map(|of| ClientError::of_topic(&of.topic)) {
+            return Err(why);
+        }
         let mut before = match self.subscription {
             Subscription::Assigned => std::mem::take(&mut self.partitions),
             _ => SortedMap::new(),
@@ -145,5 +151,6 @@ impl Consumer {
         });
         let partitions = partitions.collect();
         self.partitions = partitions;
+        Ok(())
     }
 }

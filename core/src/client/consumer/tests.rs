@@ -8,6 +8,7 @@ mod fetches;
 mod group;
 mod leaders;
 mod machine;
+mod many;
 mod positions;
 mod stage;
 mod subscription;

@@ -168,26 +168,6 @@ fn without_topic_ids_names_are_sent() {
 }
 
 #[test]
-fn a_leader_is_asked_where_an_epoch_ends_as_the_latest_that_is_known() {
-    for (leader_epoch, expected) in [(-1, 3), (4, 4)] {
-        let mut stage = Stage::new(Script::default());
-        stage.script.next(Api::OffsetForLeaderEpoch, Reaction::Silence);
-        stage.ask(Question::OffsetForLeaderEpoch { topic: "t".to_owned(), partition: 0, epoch: 2, leader_epoch });
-        let asked: kafka_wire::OffsetForLeaderEpochRequest =
-            stage.script.heard_of(Api::OffsetForLeaderEpoch)[0].decode();
-        assert_eq!(asked.topics[0].partitions[0].current_leader_epoch, expected);
-    }
-}
-
-#[test]
-fn who_asks_in_an_epoch_that_the_leader_does_not_know_hears_of_it_at_once() {
-    let mut stage = Stage::new(Script::default());
-    stage.script.next(Api::OffsetForLeaderEpoch, Reaction::Error(ErrorCode::UnknownLeaderEpoch));
-    let asked = Question::OffsetForLeaderEpoch { topic: "t".to_owned(), partition: 0, epoch: 2, leader_epoch: 5 };
-    assert_eq!(stage.answer_to(asked), Err(ErrorCode::UnknownLeaderEpoch.into()));
-}
-
-#[test]
 fn a_broker_that_is_doubted_is_asked_only_for_what_it_leads_while_there_is_another() {
     let ports_while_doubting = |doubted: &[u16]| {
         let mut stage = Stage::with_options(Script::default(), ClientOptions::new(vec![address(1), address(2)]));

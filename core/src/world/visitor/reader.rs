@@ -69,13 +69,12 @@ impl Visitor {
         let topics = topics.iter();
         let (read, news) = (VecDeque::new(), Vec::new());
         let reader = self.reader.insert(Reader { config, stalls_until: now, read, read_count: 0, news });
-        if reader.config.group.is_empty() {
-            consumer.assign(now, topics.map(|topic| NamedPartition::new(topic, 0)).collect());
-        } else {
-            let topics = Subscription::Topics(topics.map(|topic| (&**topic).into()).collect());
-            if let Err(why) = consumer.subscribe(now, topics) {
-                reader.note(Err(why));
-            }
+        let begun = match reader.config.group.is_empty() {
+            true => consumer.assign(now, topics.map(|topic| NamedPartition::new(topic, 0)).collect()),
+            false => consumer.subscribe(now, Subscription::Topics(topics.map(|topic| (&**topic).into()).collect())),
+        };
+        if let Err(why) = begun {
+            reader.note(Err(why));
         }
         self.member = Some(consumer);
     }

@@ -180,11 +180,11 @@ impl Member {
             6 => Asked::Subscribe(Subscription::Nothing),
             7..=10 => Asked::Subscribe(cluster.rng.one_of(&self.wishes)),
             11 => Asked::Assign(vec![of, cluster.rng.one_of(&partitions())]),
-            12..=14 => Asked::Seek(vec![of], SeekTo::Beginning),
+            12..=14 => Asked::Seek(vec![(of, SeekTo::Beginning)]),
             // Never past what was read.
             15..=17 => {
                 let last = self.read.get(&of).and_then(|read| read.last()).copied().unwrap_or_default();
-                Asked::Seek(vec![of], SeekTo::offset(cluster.rng.below(last as u64 + 1) as Offset))
+                Asked::Seek(vec![(of, SeekTo::offset(cluster.rng.below(last as u64 + 1) as Offset))])
             }
             18..=20 => Asked::Pause(vec![of]),
             21..=23 => Asked::Resume(vec![of]),
@@ -263,8 +263,12 @@ impl Life {
             self.held.iter_mut().filter(|(of, _)| all.contains(of)).for_each(|(_, held)| change(held));
         };
         match asked {
-            Asked::Seek(all, SeekTo::Position(to)) => change(all, &|held| held.next = Some(to.offset)),
-            Asked::Seek(all, _) => change(all, &|held| held.next = Some(0)),
+            Asked::Seek(places) => {
+                for (of, to) in places {
+                    let next = if let SeekTo::Position(to) = to { to.offset } else { 0 };
+                    change(vec![of], &|held| held.next = Some(next));
+                }
+            }
             Asked::Pause(all) => change(all, &|held| held.is_paused = true),
             Asked::Resume(all) => change(all, &|held| held.is_paused = false),
             Asked::Subscribe(to) => {

@@ -2,6 +2,7 @@
 
 import { LazyClient, type Clients, type EngineClient } from '../../internal/clients.js';
 import { checkNames } from '../../internal/given.js';
+import { lookUpIn, partitionName } from '../../internal/partitions.js';
 import { OttlaError } from '../error.js';
 import type { ClusterOptions, StoredRecord, Topic, TopicPartition } from '../types.js';
 
@@ -189,7 +190,7 @@ export class Consumer implements AsyncDisposable {
     if (performance.now() - this.#polledAt > interval * POLL_KEPT_PART) await this.#giveBack(() => true);
     if (signal.aborted) return {};
     this.#current = this.#unread.shift();
-    if (this.#current) this.#servedAt.set(nameOf(this.#current), this.#polledAt);
+    if (this.#current) this.#servedAt.set(partitionName(this.#current), this.#polledAt);
     return this.#current ? { message: this.#current } : { polling: (this.#polling = this.#poll(signal)) };
   }
 
@@ -210,7 +211,7 @@ export class Consumer implements AsyncDisposable {
 
   /** The partition that has waited longest comes first, or the same one could be given back each time. */
   #fairly(records: Received[]): Received[] {
-    const servedAt = (of: TopicPartition) => this.#servedAt.get(nameOf(of)) ?? -1;
+    const servedAt = (of: TopicPartition) => this.#servedAt.get(partitionName(of)) ?? -1;
     return records.sort((one, other) => (isSame(one, other) ? 0 : servedAt(one) - servedAt(other)));
   }
 
@@ -240,16 +241,12 @@ export class Consumer implements AsyncDisposable {
   async #giveBack(isOne: (of: TopicPartition) => boolean): Promise<void> {
     const held = this.#unread.some(isOne) ? await this.#assignment().catch(() => []) : [];
     for (let first; (first = this.#unread.find(isOne));) {
-      this.#forgetUnread(first);
       const place = { ...first, offset: first.message.offset, leaderEpoch: first.message.leaderEpoch };
+      this.#unread = this.#unread.filter(unread => !isSame(unread, place));
       // What is somebody else's by now is read there.
       if (held.some(of => isSame(of, place) && of.position === place.offset))
-        await this.#client.ask(seeking(place)).catch(() => {});
+        await this.#client.ask(seeking([place])).catch(() => {});
     }
-  }
-
-  #forgetUnread(of: TopicPartition): void {
-    this.#unread = this.#unread.filter(unread => !isSame(unread, of));
   }
 
   [Symbol.asyncIterator](): AsyncGenerator<Received, void, undefined> {
@@ -282,12 +279,17 @@ export class Consumer implements AsyncDisposable {
     );
   }
 
-  /** The partition's next message is from there, whether or not this is waited for. */
-  seek(place: Place): Promise<void> {
+  /**
+   * The partition's next message is from there, whether or not this is waited for. Many are moved sooner together than one by
+   * one: all of them, or none.
+   */
+  seek(to: Place | Place[]): Promise<void> {
+    const places = [to].flat();
     return this.#inTurn(async () => {
-      await this.#client.ask(seeking(place));
-      this.#forgetUnread(place);
-      if (this.#current && isSame(this.#current, place)) this.#current = undefined;
+      await this.#client.ask(seeking(places));
+      const sought = lookUpIn(places);
+      this.#unread = this.#unread.filter(unread => !sought(unread));
+      if (this.#current && sought(this.#current)) this.#current = undefined;
     });
   }
 
@@ -337,7 +339,8 @@ export class Consumer implements AsyncDisposable {
   async #revokeAll(): Promise<void> {
     // It has none where the cluster has ended.
     const all = this.#rebalance.revoked ? await this.assignment().catch(() => []) : [];
-    const held = all.filter(of => !this.#givenUp.some(told => isSame(told, of)));
+    const givenUp = lookUpIn(this.#givenUp);
+    const held = all.filter(of => !givenUp(of));
     if (held.length > 0) await this.#rebalance.revoked?.(held.map(({ topic, partition }) => ({ topic, partition })));
   }
 
@@ -350,15 +353,14 @@ export class Consumer implements AsyncDisposable {
   }
 }
 
-function nameOf({ topic, partition }: TopicPartition): string {
-  return `${topic}-${partition}`;
-}
-
 function isSame(one: TopicPartition, other: TopicPartition): boolean {
   return one.partition === other.partition && one.topic === other.topic;
 }
 
-function seeking({ topic, partition, offset, leaderEpoch }: Place): object {
-  const to = offset === 'earliest' ? 'beginning' : offset === 'latest' ? 'end' : { offset };
-  return { seek: { partitions: [{ topic, partition }], to, leaderEpoch } };
+function seeking(all: Place[]): object {
+  const places = all.map(({ topic, partition, offset, leaderEpoch }) => {
+    const to = offset === 'earliest' ? 'beginning' : offset === 'latest' ? 'end' : { offset };
+    return { of: { topic, partition }, to, leaderEpoch };
+  });
+  return { seek: { places } };
 }

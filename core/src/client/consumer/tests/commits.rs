@@ -226,7 +226,7 @@ fn a_commit_stays_in_its_epoch_where_its_member_leaves_and_joins_again() {
     stage.consumer.commit(now, CallId(1), Some(vec![PartitionOffset::of(&of(0), Position::at(1))]));
     stage.refusals.push((Errand::Commit, ErrorCode::CoordinatorLoadInProgress));
     stage.run();
-    stage.consumer.assign(now, Vec::new());
+    stage.consumer.assign(now, Vec::new()).unwrap();
     stage.run();
     (stage.assigned, stage.member_epoch) = (Vec::new(), 3);
     stage.consumer.subscribe(now, Subscription::Topics(vec!["t".into()])).unwrap();

@@ -17,7 +17,7 @@ pub const REST: Duration = Duration::from_secs(2);
 pub fn of_two_brokers() -> Stage {
     let mut stage = Stage::new(&[("auto.offset.reset", "earliest"), ("max.poll.records", "1")]);
     stage.leaders.insert(1, OTHER);
-    stage.consumer.assign(stage.now.monotonic, vec![of(0), of(1)]);
+    stage.consumer.assign(stage.now.monotonic, vec![of(0), of(1)]).unwrap();
     stage
 }
 
@@ -39,7 +39,7 @@ fn a_partition_that_always_has_more_keeps_no_other_waiting() {
 fn without_a_session_who_was_served_first_is_asked_for_last() {
     let mut stage = Stage::new(&[("auto.offset.reset", "earliest")]);
     stage.session = 0;
-    stage.consumer.assign(stage.now.monotonic, vec![of(0), of(1)]);
+    stage.consumer.assign(stage.now.monotonic, vec![of(0), of(1)]).unwrap();
     for (served, order) in [(0, [1, 0]), (1, [0, 1])] {
         stage.append(served, &["a"]);
         stage.run();
@@ -56,7 +56,7 @@ fn so_it_is_where_the_session_does_not_last() {
     let mut stage = Stage::new(&[("auto.offset.reset", "earliest")]);
     stage.errors.insert((1, 0), ErrorCode::KafkaStorageError);
     stage.append(0, &["a"]);
-    stage.consumer.assign(stage.now.monotonic, vec![of(0), of(1)]);
+    stage.consumer.assign(stage.now.monotonic, vec![of(0), of(1)]).unwrap();
     stage.run();
     stage.wait(10 * REST);
     assert_eq!(stage.values(), ["a"]);
@@ -105,7 +105,7 @@ fn a_refusal_waits_for_the_next_poll_once_and_as_long_as_it_is_true() {
         |stage| _ = stage.poll().unwrap_err(),
         |stage| stage.consumer.seek(&of(0), SeekTo::End).unwrap(),
         |stage| stage.consumer.pause(&of(0)).unwrap(),
-        |stage| stage.consumer.assign(stage.now.monotonic, vec![of(1)]),
+        |stage| stage.consumer.assign(stage.now.monotonic, vec![of(1)]).unwrap(),
     ];
     for change in changes {
         let mut stage = of_two_brokers();

@@ -76,7 +76,7 @@ fn what_the_group_has_read_of_a_later_leader_is_not_given_up_at_an_earlier_ones_
         let mut stage = Stage::new(&[("group.id", "g"), ("auto.offset.reset", "earliest")]);
         stage.append(0, &["a"]);
         stage.committed.insert(0, PartitionOffset::of(&of(0), Position { offset: 2, epoch: Some(4) }));
-        stage.consumer.assign(stage.now.monotonic, vec![of(0)]);
+        stage.consumer.assign(stage.now.monotonic, vec![of(0)]).unwrap();
         (0..5).for_each(|_| stage.wait(REST));
         assert_eq!(stage.values(), [""; 0]);
         if is_elected {
@@ -98,7 +98,8 @@ fn what_one_leader_has_confirmed_says_nothing_of_the_next() {
     stage.answer(Errand::Topics, Question::Metadata { topics: None, create: false });
     let [(errand, _)] = stage.consumer.next(stage.now).try_into().unwrap();
     elect_uncleanly(&mut stage);
-    stage.consumer.on_reply(stage.now.monotonic, errand, Ok(Reply::OffsetForLeaderEpoch(Some((3, 2)))));
+    let confirmed = Reply::OffsetForLeaderEpoch(vec![(of(0), Ok(Some((3, 2))))]);
+    stage.consumer.on_reply(stage.now.monotonic, errand, Ok(confirmed));
     assert_eq!([(); 3].map(|()| stage.values()).concat(), ["B", "C"]);
 }
 
@@ -107,7 +108,7 @@ fn a_topic_that_is_not_among_all_any_more_is_forgotten_unless_it_is_read() {
     for (read, partitions) in [(vec![of(0)], 2), (Vec::new(), 0)] {
         let mut stage = of_two_brokers();
         stage.run();
-        stage.consumer.assign(stage.now.monotonic, read);
+        stage.consumer.assign(stage.now.monotonic, read).unwrap();
         stage.consumer.on_reply(stage.now.monotonic, Errand::AllTopics, Ok(Reply::Metadata(Default::default())));
         assert_eq!(stage.consumer.topics.partitions("t"), partitions);
     }

@@ -8,7 +8,7 @@ use super::{super::*, stage::*};
 fn assigned(configs: &[(&str, &str)]) -> Stage {
     let mut stage = Stage::new(configs);
     stage.append(0, &["a", "b", "c"]);
-    stage.consumer.assign(stage.now.monotonic, vec![of(0)]);
+    stage.consumer.assign(stage.now.monotonic, vec![of(0)]).unwrap();
     stage.run();
     stage
 }
@@ -96,7 +96,7 @@ fn what_a_new_leader_does_not_have_is_found_out() {
 #[test]
 fn a_session_says_only_what_is_new() {
     let mut stage = Stage::new(&[("auto.offset.reset", "earliest")]);
-    stage.consumer.assign(stage.now.monotonic, vec![of(0), of(1)]);
+    stage.consumer.assign(stage.now.monotonic, vec![of(0), of(1)]).unwrap();
     stage.run();
     stage.append(0, &["a"]);
     stage.run();
@@ -106,7 +106,7 @@ fn a_session_says_only_what_is_new() {
         _ => None,
     });
     assert_eq!(fetches.collect::<Vec<_>>(), [(0, 0, 2), (7, 1, 1)]);
-    stage.consumer.assign(stage.now.monotonic, vec![of(1)]);
+    stage.consumer.assign(stage.now.monotonic, vec![of(1)]).unwrap();
     stage.append(1, &["x"]);
     stage.run();
     assert_eq!(stage.values(), ["x"]);
@@ -127,8 +127,8 @@ fn the_end_of_a_quiet_partition_is_learned_though_its_session_has_told_it() {
     (0..2).for_each(|_| stage.wait(Duration::from_secs(1)));
     assert_eq!(lag(&stage), [Some(0)]);
     // It is given up and taken again while a fetch waits, so that the session never forgets it.
-    stage.consumer.assign(stage.now.monotonic, vec![of(1)]);
-    stage.consumer.assign(stage.now.monotonic, vec![of(0)]);
+    stage.consumer.assign(stage.now.monotonic, vec![of(1)]).unwrap();
+    stage.consumer.assign(stage.now.monotonic, vec![of(0)]).unwrap();
     stage.run();
     assert_eq!(lag(&stage), [None]);
     (0..2).for_each(|_| stage.wait(Duration::from_secs(1)));
@@ -146,7 +146,7 @@ fn a_nearer_replica_is_read_for_as_long_as_it_can_be() {
     };
     stage.nearer = Some((NEARER, 1));
     stage.append(0, &["a"]);
-    stage.consumer.assign(stage.now.monotonic, vec![of(0)]);
+    stage.consumer.assign(stage.now.monotonic, vec![of(0)]).unwrap();
     stage.run();
     assert_eq!(from(&mut stage), [Errand::Fetch(BROKER), Errand::Fetch(NEARER)]);
     assert_eq!(stage.values(), ["a"]);
@@ -170,7 +170,8 @@ fn a_nearer_replica_is_read_for_as_long_as_it_can_be() {
 fn what_was_asked_before_a_seek_is_no_answer_to_it() {
     let mut stage = Stage::new(&[]);
     stage.append(0, &["a", "b"]);
-    stage.consumer.assign(stage.now.monotonic, vec![of(0)]);
+    stage.consumer.assign(stage.now.monotonic, vec![of(0)]).unwrap();
+    stage.answer(Errand::Topics, Question::Metadata { topics: None, create: false });
     let for_the_end = stage.consumer.next(stage.now);
     assert!(for_the_end.iter().any(|(errand, _)| matches!(errand, Errand::Start(_))));
     stage.consumer.seek(&of(0), SeekTo::Beginning).unwrap();
@@ -213,11 +214,11 @@ fn it_waits_for_an_offset_that_a_transaction_is_about_to_commit() {
 
 #[test]
 fn who_begins_an_hour_ago_misses_nothing_that_is_written_while_it_asks() {
-    for rounds in 0..4 {
+    for rounds in 0..5 {
         let mut stage = Stage::new(&[("auto.offset.reset", "by_duration:PT1H")]);
         stage.append(0, &["old"]);
         stage.now.wall.0 += 7_200_000;
-        stage.consumer.assign(stage.now.monotonic, vec![of(0)]);
+        stage.consumer.assign(stage.now.monotonic, vec![of(0)]).unwrap();
         for _ in 0..rounds {
             stage.consumer.next(stage.now).into_iter().for_each(|(errand, question)| stage.answer(errand, question));
         }

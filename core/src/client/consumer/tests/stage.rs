@@ -8,9 +8,9 @@ use bytes::Bytes;
 use super::super::{assignor::subscriber::write_assignment, *};
 use crate::{
     client::{
-        question::{OffsetAt, SessionFetch},
+        question::{Led, OffsetAt, SessionFetch},
         reply::{
-            ClusterMetadata, Joined, JoinedMember, MemberTold, PartitionMetadata, SessionFetched, SessionRecords,
+            ClusterMetadata, Each, Joined, JoinedMember, MemberTold, PartitionMetadata, SessionFetched, SessionRecords,
             TopicMetadata,
         },
     },
@@ -54,6 +54,8 @@ pub struct Stage {
     pub leaders: SortedMap<PartitionIndex, BrokerId>,
     /// What is said to who fetches a partition from an offset.
     pub errors: SortedMap<(PartitionIndex, Offset), ErrorCode>,
+    /// What is said to who asks where a partition begins, or where an epoch of it ends.
+    pub untold: SortedMap<PartitionIndex, ErrorCode>,
     /// What the group's member is to have.
     pub assigned: Vec<PartitionIndex>,
     pub member_epoch: i32,
@@ -86,6 +88,7 @@ impl Stage {
             leader_epoch: 3,
             leaders: SortedMap::new(),
             errors: SortedMap::new(),
+            untold: SortedMap::new(),
             assigned: Vec::new(),
             member_epoch: 1,
             committed: SortedMap::new(),
@@ -239,22 +242,34 @@ impl Stage {
                 self.committed.extend(offsets.into_iter().map(|offset| (offset.partition, offset)));
                 Reply::OffsetCommit
             }
-            Question::ListOffsets { partition, at: OffsetAt::Time(since), .. } => {
-                let mut headers = self.logs.get(&partition).into_iter().flatten().map(Batch::header);
-                let first = headers.find(|header| header.max_timestamp >= since).map(|header| header.base_offset);
-                Reply::ListOffsets(first.map(|offset| FoundOffset { offset, timestamp: None, leader_epoch: None }))
+            Question::ListOffsets { partition, at, .. } => Reply::ListOffsets(self.found(partition, at)),
+            Question::LeaderOffsets { partitions, .. } => {
+                Reply::LeaderOffsets(self.each(&partitions, |led| self.found(led.of.partition, led.asked)))
             }
-            Question::ListOffsets { partition, at, .. } => {
-                let offset = if at == OffsetAt::Earliest { 0 } else { self.end(partition) };
-                Reply::ListOffsets(Some(FoundOffset { offset, timestamp: None, leader_epoch: None }))
+            Question::OffsetForLeaderEpoch { partitions, .. } => {
+                Reply::OffsetForLeaderEpoch(self.each(&partitions, |_| self.epoch_end))
             }
-            Question::OffsetForLeaderEpoch { .. } => Reply::OffsetForLeaderEpoch(self.epoch_end),
             Question::SessionFetch(fetch) => return self.fetched(fetch),
             other => panic!("{other:?}"),
         })
     }
 
-    fn metadata(&self) -> ClusterMetadata {
+    fn found(&self, partition: PartitionIndex, at: OffsetAt) -> Option<FoundOffset> {
+        let mut headers = self.logs.get(&partition).into_iter().flatten().map(Batch::header);
+        let offset = match at {
+            OffsetAt::Time(since) => headers.find(|header| header.max_timestamp >= since)?.base_offset,
+            OffsetAt::Earliest => 0,
+            _ => self.end(partition),
+        };
+        Some(FoundOffset { offset, timestamp: None, leader_epoch: None })
+    }
+
+    fn each<Asked, Told>(&self, all: &[Led<Asked>], told: impl Fn(&Led<Asked>) -> Told) -> Each<Told> {
+        let error = |led: &Led<Asked>| self.untold.get(&led.of.partition).map(|error| (*error).into());
+        all.iter().map(|led| (led.of.clone(), error(led).map_or_else(|| Ok(told(led)), Err))).collect()
+    }
+
+    pub fn metadata(&self) -> ClusterMetadata {
         let partition = |partition: &PartitionIndex| PartitionMetadata {
             partition: *partition,
             error: None,

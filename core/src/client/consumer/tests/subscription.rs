@@ -36,9 +36,9 @@ fn a_topic_that_is_named_no_more_gives_no_records_though_it_is_still_assigned() 
 #[test]
 fn a_partition_that_is_named_twice_goes_on_where_it_was() {
     let mut stage = Stage::new(&[]);
-    stage.consumer.assign(stage.now.monotonic, vec![of(0)]);
+    stage.consumer.assign(stage.now.monotonic, vec![of(0)]).unwrap();
     stage.consumer.seek(&of(0), SeekTo::offset(7)).unwrap();
-    stage.consumer.assign(stage.now.monotonic, vec![of(0), of(0)]);
+    stage.consumer.assign(stage.now.monotonic, vec![of(0), of(0)]).unwrap();
     assert_eq!(stage.consumer.position(&of(0)), Ok(Some(Position::at(7))));
 }
 
@@ -46,7 +46,7 @@ fn a_partition_that_is_named_twice_goes_on_where_it_was() {
 fn what_it_assigns_itself_is_not_told_as_lost_to_the_group() {
     let mut stage = Stage::member(&[], &[0]);
     fence(&mut stage);
-    stage.consumer.assign(stage.now.monotonic, vec![of(0)]);
+    stage.consumer.assign(stage.now.monotonic, vec![of(0)]).unwrap();
     assert_eq!(stage.values(), [""; 0]);
 }
 

@@ -69,7 +69,7 @@ pub fn response(script: &mut Script, heard: &Heard, error: i16) -> Bytes {
         Api::DescribeCluster => encoded(&describe_cluster(script, error), version),
         Api::ListOffsets => encoded(&list_offsets(heard, error), version),
         Api::DeleteRecords => encoded(&delete_records(heard, error), version),
-        Api::OffsetForLeaderEpoch => encoded(&offset_for_leader_epoch(error), version),
+        Api::OffsetForLeaderEpoch => encoded(&offset_for_leader_epoch(heard, error), version),
         Api::InitProducerId => encoded(&init_producer_id(script, heard, error), version),
         Api::FindCoordinator => encoded(&find_coordinator(heard, error), version),
         Api::TxnOffsetCommit => encoded(&txn_offset_commit(heard, error), version),
@@ -216,15 +216,22 @@ fn describe_cluster(script: &Script, error: i16) -> DescribeClusterResponse {
     response
 }
 
+/// From the last that was asked to the first: Kafka keeps no order.
 fn list_offsets(heard: &Heard, error: i16) -> ListOffsetsResponse {
     let request: ListOffsetsRequest = heard.decode();
-    let mut partition = list_offsets_response::ListOffsetsPartitionResponse::default();
-    partition.partition_index = request.topics[0].partitions[0].partition_index;
-    (partition.error_code, partition.offset, partition.timestamp) = (error, 42, 7);
-    let mut topic = list_offsets_response::ListOffsetsTopicResponse::default();
-    (topic.name, topic.partitions) = (request.topics[0].name.clone(), vec![partition]);
     let mut response = ListOffsetsResponse::default();
-    response.topics = vec![topic];
+    for asked in request.topics.iter().rev() {
+        let mut topic = list_offsets_response::ListOffsetsTopicResponse::default();
+        topic.name = asked.name.clone();
+        for asked in asked.partitions.iter().rev() {
+            let mut partition = list_offsets_response::ListOffsetsPartitionResponse::default();
+            partition.partition_index = asked.partition_index;
+            (partition.error_code, partition.offset) = (error, 42 + i64::from(asked.partition_index));
+            partition.timestamp = 7;
+            topic.partitions.push(partition);
+        }
+        response.topics.push(topic);
+    }
     response
 }
 
@@ -241,13 +248,20 @@ fn delete_records(heard: &Heard, error: i16) -> DeleteRecordsResponse {
     response
 }
 
-fn offset_for_leader_epoch(error: i16) -> OffsetForLeaderEpochResponse {
-    let mut partition = offset_for_leader_epoch_response::EpochEndOffset::default();
-    partition.error_code = error;
-    let mut topic = offset_for_leader_epoch_response::OffsetForLeaderTopicResult::default();
-    (topic.topic, topic.partitions) = ("t".into(), vec![partition]);
+fn offset_for_leader_epoch(heard: &Heard, error: i16) -> OffsetForLeaderEpochResponse {
+    let request: OffsetForLeaderEpochRequest = heard.decode();
     let mut response = OffsetForLeaderEpochResponse::default();
-    response.topics = vec![topic];
+    for asked in request.topics.iter().rev() {
+        let mut topic = offset_for_leader_epoch_response::OffsetForLeaderTopicResult::default();
+        topic.topic = asked.topic.clone();
+        for asked in asked.partitions.iter().rev() {
+            let mut partition = offset_for_leader_epoch_response::EpochEndOffset::default();
+            (partition.partition, partition.error_code) = (asked.partition, error);
+            (partition.leader_epoch, partition.end_offset) = (asked.leader_epoch, 42 + i64::from(asked.partition));
+            topic.partitions.push(partition);
+        }
+        response.topics.push(topic);
+    }
     response
 }
 
