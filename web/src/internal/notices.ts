@@ -11,7 +11,8 @@ const SPEAK_EVERY = 2_000;
 const SHOWN_MAX = 4;
 
 type Said =
-  | { kind: 'done'; key: NoticeKey; of: Record<string, string> }
+  /** `done` answers what the visitor did; `news` came unasked. */
+  | { kind: 'done' | 'news'; key: NoticeKey; of: Record<string, string> }
   /** `times`: how often the same went wrong. */
   | { kind: 'failed'; failure: Failure; unconfirmed?: Unconfirmed; times: number }
   | { kind: 'crashed'; ended: Ended; storage: RunningCluster['storage'] };
@@ -23,26 +24,45 @@ export interface Unconfirmed {
   obstacle: Obstacle | undefined;
 }
 
+/** Whether it may go before anybody has dismissed it. */
+export const isPassing = ({ kind }: Notice): boolean => kind === 'done' || kind === 'news';
+
 export class Notices extends Changing {
-  shown: Notice[] = [];
   /** The one notice the live region holds. */
   spoken: Notice | undefined;
 
   #next = 1;
+  /** The newest first. */
+  #told: Notice[] = [];
+  /** Has a place of its own, in the page and in speech: it takes nothing away that is still to be read. */
+  #news: Notice | undefined;
   #waiting: Notice | undefined;
+  #isNewsWaiting = false;
   #timer: ReturnType<typeof setTimeout> | undefined;
+
+  get shown(): readonly Notice[] {
+    return this.#news ? [...this.#told, this.#news] : this.#told;
+  }
 
   say(key: NoticeKey, of: Record<string, string> = {}): void {
     this.#show({ kind: 'done', key, of });
+  }
+
+  /** What the cluster did by itself. It replaces the news before it, and nothing else. */
+  announce(key: NoticeKey, of: Record<string, string>): void {
+    this.#news = { id: this.#next++, kind: 'news', key, of };
+    this.#isNewsWaiting = true;
+    if (this.#timer === undefined) this.#speak();
+    this.changed();
   }
 
   /** What goes wrong once more is told once, with how often it did. */
   failed(failure: Failure, unconfirmed?: Unconfirmed): void {
     const told = (notice: Said) => notice.kind === 'failed' && JSON.stringify([notice.failure, notice.unconfirmed]);
     const said: Said = { kind: 'failed', failure, times: 1, ...(unconfirmed ? { unconfirmed } : {}) };
-    const before = this.shown.find(notice => told(notice) === told(said));
+    const before = this.#told.find(notice => told(notice) === told(said));
     if (before?.kind === 'failed') said.times += before.times;
-    this.shown = this.shown.filter(notice => notice !== before);
+    this.#told = this.#told.filter(notice => notice !== before);
     this.#show(said);
   }
 
@@ -52,7 +72,7 @@ export class Notices extends Changing {
 
   /** That it was started again is not so any more. */
   forgetCrash(): void {
-    this.shown = this.shown.filter(({ kind }) => kind !== 'crashed');
+    this.#told = this.#told.filter(({ kind }) => kind !== 'crashed');
     this.changed();
   }
 
@@ -64,21 +84,23 @@ export class Notices extends Changing {
   }
 
   /** Whoever goes to another screen has seen it. What failed has to be read. */
-  forgetDone(): void {
-    this.shown = this.shown.filter(({ kind }) => kind !== 'done');
+  forgetPassing(): void {
+    this.#told = this.#told.filter(notice => !isPassing(notice));
+    this.#news = undefined;
     this.changed();
   }
 
   dismiss(id: number): void {
-    this.shown = this.shown.filter(notice => notice.id !== id);
+    this.#told = this.#told.filter(notice => notice.id !== id);
+    if (this.#news?.id === id) this.#news = undefined;
     this.changed();
   }
 
   #show(said: Said): void {
     const notice = { id: this.#next++, ...said };
     // A success replaces the success before it: only what failed has to pile up until it is read.
-    const kept = notice.kind === 'done' ? this.shown.filter(({ kind }) => kind !== 'done') : this.shown;
-    this.shown = [notice, ...kept].slice(0, SHOWN_MAX);
+    const kept = notice.kind === 'done' ? this.#told.filter(({ kind }) => kind !== 'done') : this.#told;
+    this.#told = [notice, ...kept].slice(0, SHOWN_MAX);
     this.#waiting = notice;
     if (this.#timer === undefined) this.#speak();
     this.changed();
@@ -86,9 +108,11 @@ export class Notices extends Changing {
 
   #speak(): void {
     this.#timer = undefined;
-    if (this.#waiting === undefined) return;
-    this.spoken = this.#waiting;
+    const next = this.#waiting ?? (this.#isNewsWaiting ? this.#news : undefined);
+    if (next === undefined) return;
+    this.spoken = next;
     this.#waiting = undefined;
+    if (next === this.#news) this.#isNewsWaiting = false;
     this.#timer = setTimeout(() => this.#speak(), SPEAK_EVERY);
     this.changed();
   }

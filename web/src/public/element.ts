@@ -99,7 +99,7 @@ export class OttlaPlayground extends LitElement {
     this.requestUpdate();
     if (this.#home !== 'live') return void this.#showLab(this.#home, hash);
     const { screen, topic, record } = placeAt(hash);
-    if (screen !== this.#screen) this.#session.notices.forgetDone();
+    if (screen !== this.#screen) this.#session.notices.forgetPassing();
     this.#screen = screen;
     if (topic !== undefined) void this.#session.open(topic, record);
     // Time that nobody watches stands still.

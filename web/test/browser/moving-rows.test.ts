@@ -47,13 +47,13 @@ test('a topic keeps the focus when one above it goes, and hands it to no other',
 
 test('what was about to be done to a topic that goes is not done to the next', async () => {
   await tab.has('#topic-title', 'first');
-  await focus('#move input');
+  await focus('#move [name=replicas]');
   await tab.driver.type('2');
   await focus('#delete-topic');
   await tab.look(`await page.cluster.deleteTopic('first')`);
   await tab.has('#topic-title', 'second');
   await expectFocus('#topic-title');
-  expect(await tab.look(`return root.querySelector('#move input').value`)).toBe('');
+  expect(await tab.look(`return root.querySelector('#move [name=replicas]').value`)).toBe('');
 });
 
 /** Of the request list's. Lit marks where each row begins and ends; those of rows that went go with the next update. */
@@ -187,6 +187,24 @@ test('a failure that has just come is not dismissed in the place of the one that
   await isGone('.notice:nth-child(2)');
   expect(await tab.text('.notice')).toContain('REQUEST_TIMED_OUT');
   await expectFocus('.notices');
+});
+
+test('news leaves the answer where it is, and the next news the focus', async () => {
+  const notices = `root.querySelector('ottla-notice-list').notices`;
+  const announce = async (leaders: string) => {
+    await tab.look(`${notices}.announce('notice.elected', { leaders: of })`, leaders);
+    await tab.has('.notice[data-kind=news]', leaders);
+  };
+  await tab.look(`${notices}.say('notice.imported')`);
+  await focus('.notice[data-kind=done] button');
+  await announce('orders-0');
+  await expectFocus('.notice[data-kind=done] button');
+  await focus('.notice[data-kind=news] button');
+  await announce('orders-1');
+  await expectFocus('.notice[data-kind=news] button');
+  await tab.driver.press('Enter');
+  await isGone('.notice[data-kind=news]');
+  await tab.has('.notice[data-kind=done]');
 });
 
 test('one Enter too many closes no second branch', async () => {

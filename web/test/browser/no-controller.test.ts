@@ -53,7 +53,7 @@ test('a broker that waits for a controller can be killed, which is no failure', 
   await tab.has('#member-3 .primary:enabled');
   expect(
     await tab.look(
-      `return [...root.querySelectorAll('.banner, .notice:not([data-kind=done])')].map(each => each.textContent)`,
+      `return [...root.querySelectorAll('.banner, .notice:not([data-kind=done], [data-kind=news])')].map(each => each.textContent)`,
     ),
   ).toEqual([]);
   await tab.choose('#language', 'en');

@@ -185,8 +185,6 @@ describe.each(BROWSERS)('in %s', (browserName, startBrowser) => {
     await inPage(`${fill}
       await new Promise(done => (indexedDB.deleteDatabase('ottla-default.2').onsuccess = done));
       await send(first, 0, 1);`);
-    // A success gives way to the next, and the cluster's screen tells of each election.
-    await tab.show('topics');
     await tab.click('.banner button');
     // It goes by itself, too, sooner than axe is done on a slow machine, unless the focus is in it.
     await tab.has('.notice', 'It has a new one');

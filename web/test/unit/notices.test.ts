@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { Notices } from '../../src/internal/notices.js';
+import { Notices, type Notice } from '../../src/internal/notices.js';
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
@@ -37,9 +37,34 @@ test('failures pile up until they are dismissed, successes do not', () => {
 test('what was done on one screen is not told on the next; what failed is', () => {
   const notices = new Notices();
   notices.say('notice.imported');
+  notices.announce('notice.elected', { leaders: 'a' });
   notices.failed({ code: 'x' });
-  notices.forgetDone();
+  notices.forgetPassing();
   expect(notices.shown.map(({ kind }) => kind)).toEqual(['failed']);
+});
+
+test('news takes the place of the news before it, and of nothing else', () => {
+  const notices = new Notices();
+  for (const code of ['x', 'y', 'z']) notices.failed({ code });
+  notices.say('notice.reopened');
+  for (const leaders of ['a', 'b']) notices.announce('notice.elected', { leaders });
+  notices.say('notice.imported');
+  expect(notices.shown.map(({ kind }) => kind)).toEqual(['done', 'failed', 'failed', 'failed', 'news']);
+  expect(notices.shown.at(-1)).toMatchObject({ of: { leaders: 'b' } });
+  notices.dismiss(notices.shown.at(-1)!.id);
+  expect(notices.shown).toHaveLength(4);
+});
+
+test('news is spoken behind the answer that waits, and once', () => {
+  const notices = new Notices();
+  const heard = new Set<Notice | undefined>();
+  notices.watch(() => heard.add(notices.spoken));
+  notices.say('notice.imported');
+  notices.failed({ code: 'x' });
+  notices.announce('notice.elected', { leaders: 'a' });
+  vi.advanceTimersByTime(60_000);
+  expect([...heard].map(notice => notice?.kind)).toEqual(['done', 'failed', 'news']);
+  expect(vi.getTimerCount()).toBe(0);
 });
 
 test('the same failure is told once, with how often it came', () => {

@@ -247,7 +247,7 @@ export class LabSession extends Changing {
     for (const branch of branches) this.#follow(branch);
     this.#store();
     // They were of the world before.
-    this.notices.forgetDone();
+    this.notices.forgetPassing();
     const refused = outlines.filter(({ written }, at) => written !== branches[at]!.written);
     if (refused.length > 0) {
       // Nothing else has them any more.

@@ -1,8 +1,8 @@
-/** What happened, in words: shown until dismissed, a success only for a while, and said once to a screen reader. */
+/** What happened, in words: shown until dismissed, a success or news only for a while, and said once to a screen reader. */
 
 import { html, nothing, type TemplateResult } from 'lit';
 import { text } from '../locale.js';
-import type { Notice, Notices } from '../notices.js';
+import { isPassing, type Notice, type Notices } from '../notices.js';
 import type { Refuge } from './focus.js';
 import { failureWords, shownText, unconfirmedWords } from './fragments.js';
 import { Part } from './part.js';
@@ -10,6 +10,7 @@ import { rolling } from './rolling.js';
 import { addressOf } from './screens.js';
 
 const STAY = 12_000;
+const SIGNS: Record<Notice['kind'], string> = { done: '✓', news: 'i', failed: '!', crashed: '!' };
 
 const REFUGE: Refuge = {
   near: control => control.closest('ul'),
@@ -22,33 +23,37 @@ export class NoticeList extends Part {
   declare notices: Notices;
 
   protected override readonly refuge = REFUGE;
-  #timer: ReturnType<typeof setTimeout> | undefined;
-  /** The success that goes by itself when it has been there for a while. */
-  #leaving: number | undefined;
+  /** The timers of those that go by themselves, by their ids. */
+  readonly #leaving = new Map<number, ReturnType<typeof setTimeout>>();
 
   protected override sources() {
     return [this.notices];
   }
 
   override updated(): void {
-    const done = this.notices.shown.find(({ kind }) => kind === 'done')?.id;
-    if (done === this.#leaving) return;
-    clearTimeout(this.#timer);
-    this.#leaving = done;
-    if (done !== undefined) this.#timer = setTimeout(() => this.#leave(done), STAY);
+    this.#time(this.notices.shown.filter(isPassing).map(({ id }) => id));
   }
 
   override disconnectedCallback(): void {
     super.disconnectedCallback();
-    clearTimeout(this.#timer);
-    this.#leaving = undefined;
+    this.#time([]);
   }
 
-  /** Not from under a pointer, nor from who is in it. */
-  #leave(done: number): void {
-    if (this.querySelector('.notices:hover, .notices:focus-within'))
-      this.#timer = setTimeout(() => this.#leave(done), STAY);
-    else this.notices.dismiss(done);
+  /** These go in their time, and no others. */
+  #time(ids: readonly number[]): void {
+    for (const [id, timer] of this.#leaving) {
+      if (ids.includes(id)) continue;
+      clearTimeout(timer);
+      this.#leaving.delete(id);
+    }
+    for (const id of ids) if (!this.#leaving.has(id)) this.#leaveLater(id);
+  }
+
+  /** Not from under a pointer, nor from who is in the list. */
+  #leaveLater(id: number): void {
+    const leave = () =>
+      this.querySelector('.notices:hover, .notices:focus-within') ? this.#leaveLater(id) : this.notices.dismiss(id);
+    this.#leaving.set(id, setTimeout(leave, STAY));
   }
 
   override render() {
@@ -63,10 +68,11 @@ export class NoticeList extends Part {
           : html`<ul class="notices" aria-label=${text('notices.title')}>
             ${rolling(
               shown,
-              ({ id }) => id,
+              // One row for all news, so that the next leaves the focus where it is.
+              ({ id, kind }) => (kind === 'news' ? kind : id),
               notice =>
                 html`<li class="notice" data-kind=${notice.kind}>
-                  <span class="sign" aria-hidden="true">${notice.kind === 'done' ? '✓' : '!'}</span>
+                  <span class="sign" aria-hidden="true">${SIGNS[notice.kind]}</span>
                   <p>${noticeWords(notice)} ${next(notice)}</p>
                   <button class="quiet" @click=${() => this.notices.dismiss(notice.id)}>
                     <span aria-hidden="true">✕</span><span class="visually-hidden">${text('notices.dismiss')}</span>
@@ -88,6 +94,7 @@ function next(notice: Notice) {
 function noticeWords(notice: Notice): TemplateResult {
   switch (notice.kind) {
     case 'done':
+    case 'news':
       return html`${(text as (key: string, of: Record<string, string>) => string)(notice.key, notice.of)}`;
     case 'failed':
       return html`${notice.unconfirmed ? unconfirmedWords(notice.failure, notice.unconfirmed) : failureWords(notice.failure)}

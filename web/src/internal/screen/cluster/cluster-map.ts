@@ -95,7 +95,7 @@ export class ClusterMap extends Screen {
       .slice(0, TOLD_MAX)
       .map(({ topic, partition, from, to }) => `${topic}-${partition}: Broker ${from} → ${to}`);
     const more = elections.length > TOLD_MAX ? ', …' : '';
-    this.session.notices.say('notice.elected', { leaders: told.join(', ') + more });
+    this.session.notices.announce('notice.elected', { leaders: told.join(', ') + more });
   }
 
   override render() {
