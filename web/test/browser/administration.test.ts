@@ -4,6 +4,7 @@ import { afterEach, describe, expect, test } from 'vitest';
 import { violations } from './drive/axe.js';
 import { BROWSERS } from './drive/browsers.js';
 import { PAGE } from './drive/built.js';
+import { plainOnlyIn } from './drive/effort.js';
 import { eachTab } from './drive/site.js';
 import type { Tab } from './drive/tab.js';
 
@@ -56,6 +57,32 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
     expect(await violations(tab)).toEqual([]);
     await tab.screenshot('topics-moved');
   });
+
+  for (const [language, width] of plainOnlyIn('en', [
+    ['en', 1280],
+    ['zh-Hans', 360],
+  ]))
+    test(`a topic's partitions are shown a hundred at a time, and any is moved: ${language}, ${width} px`, async () => {
+      const name = `wide-${language}`;
+      await tab.driver.resize(width, 900);
+      await tab.choose('#language', language);
+      await tab.look(`await ottla.cluster.createTopic({ name: of, partitions: 101, replicationFactor: 1 })`, name);
+      await tab.look(`location.hash = '#live/topics/' + of`, name);
+      await tab.has('.more-partitions', '101');
+      const rows = `root.querySelectorAll('.topic-head tbody tr').length`;
+      expect(await tab.look(`return ${rows}`)).toBe(100);
+      await tab.tabTo('.more-partitions');
+      expect(await violations(tab)).toEqual([]);
+      await tab.screenshot(`topics-more-${language}`);
+      await tab.driver.press('Enter');
+      await tab.until('all rows', `return ${rows} === 101 && root.activeElement?.closest('.topic-head') != null`);
+      await tab.fill('#move [name=partition]', '100');
+      await tab.fill('#move [name=replicas]', '3, 1');
+      await tab.driver.press('Enter');
+      await tab.has('.topic-head tbody tr:last-child td', '3, 1');
+      await tab.look(`await ottla.cluster.deleteTopic(of)`, name);
+      await tab.choose('#language', 'en');
+    });
 
   test('more partitions than a request can hold are refused in plain words', async () => {
     await tab.show('topics');

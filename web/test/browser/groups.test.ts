@@ -116,7 +116,7 @@ for (const [language, width] of plainOnlyIn('zh-Hans', [
       const rows = `card?.querySelectorAll('.group-offsets tbody tr').length`;
       await tab.until('a hundred rows', `${card} return ${rows} === 100`, topic);
       expect(await tab.look(`${card} return card.querySelector('.quiet-words').textContent`, topic)).toMatch(/\b7 /);
-      await tab.tabTo('.more-partitions');
+      await tab.tabTo('.more-offsets');
       expect(await violations(tab)).toEqual([]);
       await tab.screenshot(`group-more-${language}`);
       await tab.driver.press('Enter');

@@ -5,6 +5,7 @@ import type { Asking } from '../wire/asking.js';
 import { DescribeConfigs, FindCoordinator, ListOffsets, Metadata } from '../wire/apis.js';
 import { NO_ID, type Of } from '../wire/types.js';
 import { check, LEADER_NOT_AVAILABLE, thrownOf, UNKNOWN_TOPIC } from '../wire/errors.js';
+import { inTopics, lookUpIn } from '../partitions.js';
 import { persistently } from './persistently.js';
 
 export type TopicMetadata = Of<(typeof Metadata)['answer']>['topics'][number];
@@ -88,15 +89,18 @@ export async function offsetsAt(
   if (partitions.length === 0) return [];
   return persistently(async () => {
     const { topics } = await metadata(asking, [...new Set(partitions.map(({ topic }) => topic))]);
-    const byLeader = new Map<number, (typeof partitions)[number][]>();
-    for (const asked of partitions) {
-      const known = topics.find(({ name }) => name === asked.topic);
-      const leader = known?.partitions.find(({ partition }) => partition === asked.partition)?.leader;
-      if (leader === undefined) throw thrownOf(known?.errorCode || UNKNOWN_TOPIC);
-      if (leader >= 0) byLeader.set(leader, [...(byLeader.get(leader) ?? []), asked]);
-      else if (leaderless === 'awaited') throw thrownOf(LEADER_NOT_AVAILABLE);
-    }
-    const found = await Promise.all([...byLeader].map(([leader, asked]) => offsetsOf(asking, leader, asked)));
+    const known = lookUpIn(
+      topics.flatMap(({ name, partitions }) => partitions.map(of => ({ topic: name ?? '', ...of }))),
+    );
+    const byLeader = Map.groupBy(partitions, asked => {
+      const leader = known(asked)?.leader;
+      if (leader === undefined)
+        throw thrownOf(topics.find(({ name }) => name === asked.topic)?.errorCode || UNKNOWN_TOPIC);
+      if (leader < 0 && leaderless === 'awaited') throw thrownOf(LEADER_NOT_AVAILABLE);
+      return leader;
+    });
+    const led = [...byLeader].filter(([leader]) => leader >= 0);
+    const found = await Promise.all(led.map(([leader, asked]) => offsetsOf(asking, leader, asked)));
     return found.flat();
   });
 }
@@ -106,13 +110,7 @@ async function offsetsOf(
   leader: number,
   asked: (TopicPartition & { at: bigint })[],
 ): Promise<FoundOffset[]> {
-  const names = [...new Set(asked.map(({ topic }) => topic))];
-  const topics = names.map(name => ({
-    name,
-    partitions: asked
-      .filter(({ topic }) => topic === name)
-      .map(({ partition, at }) => ({ partition, currentLeaderEpoch: -1, timestamp: at })),
-  }));
+  const topics = inTopics(asked, ({ partition, at }) => ({ partition, currentLeaderEpoch: -1, timestamp: at }));
   const answer = await asking.ask(
     ListOffsets,
     { replicaId: -1, isolationLevel: 0, topics, timeoutMs: TIMEOUT_MS },

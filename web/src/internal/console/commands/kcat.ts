@@ -12,12 +12,15 @@ import { formatOf } from './kcat/format.js';
 import { delimiter, lettered, LETTERS, type Lettered } from './kcat/letters.js';
 import { listMetadata, queryOffsets } from './kcat/metadata.js';
 import { Thrown } from '../../wire/errors.js';
+import { lookUpIn } from '../../partitions.js';
 
 const UNKNOWN_TOPIC = 'Broker: Unknown topic or partition';
 /** How often it is looked whether everything is read. */
 const LOOK_EVERY = 200;
 /** librdkafka's defaults. */
 const READING = { 'isolation.level': 'read_committed', 'auto.offset.reset': 'latest' };
+
+const nameOf = ({ topic, partition }: TopicPartition) => `${topic} [${partition}]`;
 
 export const kcat: Command = {
   name: 'kcat',
@@ -70,7 +73,7 @@ async function consume(given: Lettered, around: Around): Promise<number> {
   const places = await placesOf(given.text('o') ?? 'beginning', partitions, around);
   const reader = kafkaOf(around).consumer({ config: { ...READING, ...configOf(given) } });
   await reader.assign(partitions);
-  for (const place of places) await reader.seek(place);
+  await reader.seek(places);
   return read(reader, given, around);
 }
 
@@ -90,9 +93,9 @@ async function placesOf(from: string, partitions: TopicPartition[], { asking }: 
   if (!/^-?\d{1,18}$/.test(from)) throw new Misused(`Invalid offset ${from}`);
   const offset = BigInt(from);
   if (offset >= 0n) return all(offset);
-  const [first, last] = [await at(EARLIEST), await at(LATEST)];
+  const [first, last] = [lookUpIn(await at(EARLIEST)), await at(LATEST)];
   return last.map(end => {
-    const least = first.find(({ topic, partition }) => topic === end.topic && partition === end.partition)!.offset;
+    const least = first(end)!.offset;
     return { ...end, offset: end.offset + offset < least ? least : end.offset + offset };
   });
 }
@@ -110,8 +113,7 @@ async function join(given: Lettered, around: Around): Promise<number> {
     groupId: given.text('G')!,
     config: { ...READING, 'group.protocol': 'classic', ...configOf(given) },
   });
-  const names = (partitions: TopicPartition[]) =>
-    partitions.map(({ topic, partition }) => `${topic} [${partition}]`).join(', ');
+  const names = (partitions: TopicPartition[]) => partitions.map(nameOf).join(', ');
   const told = (what: string) => (partitions: TopicPartition[]) =>
     given.has('q') ? undefined : err(`% Group ${given.text('G')} rebalanced: ${what}: ${names(partitions)}`);
   if (!given.has('q')) err('% Waiting for group rebalance');
@@ -120,7 +122,7 @@ async function join(given: Lettered, around: Around): Promise<number> {
     // With every rebalance, whatever the group has committed.
     async assigned(partitions) {
       told('assigned')(partitions);
-      if (from !== 'stored') for (const place of await placesOf(from, partitions, around)) await reader.seek(place);
+      if (from !== 'stored') await reader.seek(await placesOf(from, partitions, around));
     },
     revoked: told('revoked'),
   });
@@ -168,15 +170,17 @@ function tellEnds(reader: Consumer, given: Lettered, { err }: Around, done: Abor
     isLooking = true;
     const assigned = await reader.assignment().catch(() => []);
     isLooking = false;
-    for (const { topic, partition, position, lag } of assigned) {
-      const name = `${topic} [${partition}]`;
+    const unended = new Set(assigned.filter(of => of.lag !== 0n || !told.has(nameOf(of))).map(nameOf));
+    for (const { position, lag, ...of } of assigned) {
+      const name = nameOf(of);
       if (lag !== 0n || position === null || told.get(name) === position) continue;
       if (seen.get(name) !== position) {
         seen.set(name, position);
         continue;
       }
       told.set(name, position);
-      const isLast = given.has('e') && assigned.every(of => of.lag === 0n && told.has(`${of.topic} [${of.partition}]`));
+      unended.delete(name);
+      const isLast = given.has('e') && unended.size === 0;
       if (!given.has('q')) err(`% Reached end of topic ${name} at offset ${position}${isLast ? ': exiting' : ''}`);
       if (isLast) done.abort();
     }

@@ -32,6 +32,7 @@ export const topicsEn = {
   'create.replicas': 'Replicas',
   'create.configs': 'Configs',
   'create.configs.words': 'name=value, one a line',
+  'topic.more.partitions': 'Show more partitions ({shown} of {all})',
   'topic.partitions': 'Partitions in all',
   'topic.partitions.add': 'Add partitions',
   'topic.move.to': 'To brokers, the preferred leader first',

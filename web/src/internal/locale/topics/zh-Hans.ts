@@ -33,6 +33,7 @@ export const topicsZhHans: Record<keyof typeof topicsEn, Message> = {
   'create.replicas': '副本数',
   'create.configs': '配置',
   'create.configs.words': '每行一个 name=value',
+  'topic.more.partitions': '显示更多分区（已显示 {shown}，共 {all}）',
   'topic.partitions': '分区总数',
   'topic.partitions.add': '增加分区',
   'topic.move.to': '移到这些 Broker，首选领导者在前',

@@ -7,14 +7,15 @@ import { clock, number } from '../../format.js';
 import { isKnown } from '../../known.js';
 import { text } from '../../locale.js';
 import { plainText } from '../../visible.js';
+import { partitionName } from '../../partitions.js';
 import { confirm } from '../dialog.js';
 import type { Refuge } from '../focus.js';
 import { awaited, failureWords, shownText } from '../fragments.js';
 import { glossary } from '../glossary.js';
+import { more } from '../more.js';
 import { rolling } from '../rolling.js';
 import { Screen } from '../screen.js';
-import { keyOf, MEMBERS_MAX, NAME_MAX, type Grouping } from './grouping.js';
-import { more } from './more.js';
+import { MEMBERS_MAX, NAME_MAX, type Grouping } from './grouping.js';
 import { offsetTable } from './offset-table.js';
 
 /** Explained below the groups. */
@@ -179,10 +180,10 @@ export class GroupCard extends Screen {
 
 function partitions(all: TopicPartition[]) {
   if (all.length === 0) return html`<span class="none">${text('groups.nothing')}</span>`;
-  return html`<code>${all.map(keyOf).join(' ')}</code>`;
+  return html`<code>${all.map(partitionName).join(' ')}</code>`;
 }
 
 function isSame(some: TopicPartition[], others: TopicPartition[]): boolean {
-  const names = (all: TopicPartition[]) => all.map(keyOf).sort().join(' ');
+  const names = (all: TopicPartition[]) => all.map(partitionName).sort().join(' ');
   return names(some) === names(others);
 }

@@ -6,6 +6,8 @@ import { deleteGroup } from '../../administration.js';
 import { Changing } from '../../changing.js';
 import type { RunningCluster } from '../../cluster.js';
 import { failureOf, type Failure } from '../../failure.js';
+import { partitionName } from '../../partitions.js';
+import { PARTITIONS_SHOWN } from '../more.js';
 import { lastRead, type LastRead } from './last-read.js';
 import type { Step } from './reset.js';
 
@@ -23,7 +25,6 @@ export const NAME_MAX = 200;
 const ASKED_MAX = 24;
 /** Shown at first, and with each wish for more. Groups times partitions may be millions of rows. */
 const GROUPS_SHOWN = 20;
-const ROWS_SHOWN = 100;
 
 export class Grouping extends Changing {
   groups: Group[] = [];
@@ -78,11 +79,11 @@ export class Grouping extends Changing {
 
   /** How many of its partitions are shown at most. */
   rowsShown({ id }: Group): number {
-    return this.#rowsShown.get(id) ?? ROWS_SHOWN;
+    return this.#rowsShown.get(id) ?? PARTITIONS_SHOWN;
   }
 
   showMoreRows(group: Group): void {
-    this.#rowsShown.set(group.id, this.rowsShown(group) + ROWS_SHOWN);
+    this.#rowsShown.set(group.id, this.rowsShown(group) + PARTITIONS_SHOWN);
     this.changed();
   }
 
@@ -201,9 +202,7 @@ export class Grouping extends Changing {
     const asked = groups.flatMap(group =>
       this.partitionsOf(group).flatMap(of => {
         const read = committed(group, of);
-        return read !== undefined && of.leader >= 0
-          ? [{ name: `${group.id} ${of.topic}-${of.partition}`, of, read }]
-          : [];
+        return read !== undefined && of.leader >= 0 ? [{ name: `${group.id} ${partitionName(of)}`, of, read }] : [];
       }),
     );
     const found = await Promise.all(
@@ -238,11 +237,9 @@ export class Grouping extends Changing {
   }
 }
 
-export const keyOf = ({ topic, partition }: TopicPartition): string => `${topic}-${partition}`;
-
 /** Where the group goes on in a partition, if it has said so. */
 export function committed({ offsets }: Group, of: TopicPartition): bigint | undefined {
-  return indexOf(offsets, keyOf).get(keyOf(of))?.offset;
+  return indexOf(offsets, partitionName).get(partitionName(of))?.offset;
 }
 
 const indexes = new WeakMap<object, Map<string, unknown>>();

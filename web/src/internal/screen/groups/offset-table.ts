@@ -5,12 +5,13 @@ import type { Group, Partition, TopicPartition } from '../../../public/types.js'
 import { duration, number } from '../../format.js';
 import { isKnown } from '../../known.js';
 import { text } from '../../locale.js';
+import { partitionName } from '../../partitions.js';
 import { content } from '../fragments.js';
+import { more } from '../more.js';
 import { rolling } from '../rolling.js';
 import { addressOf } from '../screens.js';
-import { committed, keyOf, type Grouping } from './grouping.js';
+import { committed, type Grouping } from './grouping.js';
 import type { LastRead } from './last-read.js';
-import { more } from './more.js';
 
 const VALUE_MAX = 40;
 
@@ -28,7 +29,7 @@ export function offsetTable(group: Group, grouping: Grouping): TemplateResult | 
         </tr>
       </thead>
       <tbody>
-        ${rolling(rows, keyOf, row => {
+        ${rolling(rows, partitionName, row => {
           const { topic, partition } = row;
           const read = committed(group, row);
           return html`<tr>
@@ -43,7 +44,7 @@ export function offsetTable(group: Group, grouping: Grouping): TemplateResult | 
       </tbody>
     </table>
   </div>
-  ${more('partitions', rows, all, () => grouping.showMoreRows(group))}`;
+  ${more('offsets', rows, all, () => grouping.showMoreRows(group))}`;
 }
 
 function place(partition: Partition, next: bigint | undefined): string {

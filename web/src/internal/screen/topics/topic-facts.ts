@@ -56,9 +56,10 @@ export class TopicFacts {
 }
 
 function readersOf(groups: readonly Group[]): Map<string, string[]> {
-  const readers = new Map<string, string[]>();
-  for (const { id, members, offsets } of groups)
-    for (const topic of new Set([...members.flatMap(({ assigned }) => assigned), ...offsets].map(({ topic }) => topic)))
-      readers.set(topic, [...(readers.get(topic) ?? []), id].toSorted());
-  return readers;
+  const read = groups.flatMap(({ id, members, offsets }) => {
+    const topics = new Set([...members.flatMap(({ assigned }) => assigned), ...offsets].map(({ topic }) => topic));
+    return [...topics].map(topic => ({ topic, id }));
+  });
+  const byTopic = [...Map.groupBy(read, ({ topic }) => topic)];
+  return new Map(byTopic.map(([topic, readers]) => [topic, readers.map(({ id }) => id).sort()]));
 }

@@ -11,6 +11,7 @@ import type { Partition, Topic } from '../../../public/types.js';
 import { confirm } from '../dialog.js';
 import type { Refuge } from '../focus.js';
 import { awaited, failureWords } from '../fragments.js';
+import { more, PARTITIONS_SHOWN } from '../more.js';
 import { once } from '../part.js';
 import { guardComposition, Screen } from '../screen.js';
 import { addressOf } from '../screens.js';
@@ -29,12 +30,15 @@ export class TopicHead extends Screen {
   #failed: { id: string; failure: Failure } | undefined;
   /** By the ids of their topics: changes that are not answered yet. On full storage a deletion takes many seconds. */
   readonly #awaited = new Map<string, Waiting>();
+  /** Of the topic of which more partitions were wished for last. */
+  #wished: { id: string; rows: number } | undefined;
 
   override render() {
     const topic = this.session.selectedTopic;
     if (!topic) return nothing;
     const failure = this.#failed?.id === topic.id ? this.#failed.failure : undefined;
     const waiting = this.#awaited.get(topic.id);
+    const shown = topic.partitions.slice(0, this.#wished?.id === topic.id ? this.#wished.rows : PARTITIONS_SHOWN);
     return html`
       <section class="card topic-head" aria-labelledby="topic-title">
         <header class="card-bar">
@@ -59,15 +63,21 @@ export class TopicHead extends Screen {
               </tr>
             </thead>
             <tbody>
-              ${topic.partitions.map(partition => row(partition))}
+              ${shown.map(partition => row(partition))}
             </tbody>
           </table>
         </div>
+        ${more('partitions', shown, topic.partitions, () => this.#show(topic, shown.length + PARTITIONS_SHOWN))}
         ${failure ? html`<p class="failure" role="alert"><span aria-hidden="true">!</span> ${failureWords(failure)}</p>` : nothing}
         ${this.session.canWrite ? keyed(topic.id, this.#changes(topic)) : nothing}
         ${waiting ? awaited(text(waiting)) : nothing}
       </section>
     `;
+  }
+
+  #show({ id }: Topic, rows: number): void {
+    this.#wished = { id, rows };
+    this.requestUpdate();
   }
 
   /** Made anew for each topic: when one goes, the next is selected, and nothing that was begun here was meant for that. */
@@ -77,9 +87,7 @@ export class TopicHead extends Screen {
       <form class="row" id="move" @submit=${(event: SubmitEvent) => this.#move(event, topic)} @keydown=${guardComposition}>
         <label>
           <span>${text('partition.partition')}</span>
-          <select name="partition">
-            ${topic.partitions.map(({ partition }) => html`<option value=${partition}>${partition}</option>`)}
-          </select>
+          <input name="partition" type="number" inputmode="numeric" min="0" max=${topic.partitions.length - 1} value="0" required />
         </label>
         <label>
           <span>${text('topic.move.to')}</span>

@@ -7,6 +7,7 @@ import type { GroupOptions } from '../groups.js';
 import { chosen } from './seen.js';
 import { partitionsNamed } from './scope.js';
 import { check, checkNotPassing, thrownOf, UNKNOWN_TOPIC } from '../../../wire/errors.js';
+import { inTopics } from '../../../partitions.js';
 
 export async function remove(options: GroupOptions, { asking, out }: Around): Promise<void> {
   const done: string[] = [];
@@ -31,11 +32,7 @@ export async function removeOffsets(options: GroupOptions, { asking, out }: Arou
   const { topics } = await metadata(asking);
   const wanted = partitionsNamed(options.all('topic'), topics);
   const known = wanted.filter(({ isThere }) => isThere);
-  const names = [...new Set(known.map(({ topic }) => topic))];
-  const asked = names.map(name => ({
-    name,
-    partitions: known.filter(({ topic }) => topic === name).map(({ partition }) => ({ partition })),
-  }));
+  const asked = inTopics(known, ({ partition }) => ({ partition }));
   const answer = await atCoordinator(asking, group, async ({ nodeId }) => {
     const answer = await asking.ask(OffsetDelete, { group, topics: asked }, nodeId);
     check(answer);

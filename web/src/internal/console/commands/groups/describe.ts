@@ -4,7 +4,8 @@ import { LATEST, offsetsAt, type TopicPartition } from '../../cluster.js';
 import type { Around } from '../../command.js';
 import { Misused } from '../../thrown.js';
 import type { GroupOptions } from '../groups.js';
-import { byTopic, chosen, committedOf, described, type SeenGroup, type SeenMember } from './seen.js';
+import { byTopic, chosen, committedOf, described, widest, type SeenGroup, type SeenMember } from './seen.js';
+import { inTopics, lookUpIn } from '../../../partitions.js';
 
 export async function describe(options: GroupOptions, around: Around): Promise<void> {
   const { asking } = around;
@@ -34,10 +35,6 @@ function tell({ id, state }: SeenGroup, rows: number, { err }: Around): boolean 
 function table(widths: number[], rows: string[][], { out }: Around): void {
   out('');
   for (const row of rows) out(row.map((cell, column) => cell.padEnd(widths[column]!)).join(' '));
-}
-
-function widest(least: number, rows: string[][], column: number): number {
-  return Math.max(least, ...rows.map(row => row[column]!.length));
 }
 
 function state(group: SeenGroup, isVerbose: boolean, around: Around): void {
@@ -106,30 +103,22 @@ function members(group: SeenGroup, isVerbose: boolean, around: Around): void {
 
 /** `orders:0,1;payments:0`. */
 function assignment(partitions: TopicPartition[]): string {
-  const byName = new Map<string, number[]>();
-  for (const { topic, partition } of [...partitions].sort(byTopic))
-    byName.set(topic, [...(byName.get(topic) ?? []), partition]);
-  return [...byName].map(([topic, all]) => `${topic}:${all}`).join(';') || '-';
+  const topics = inTopics(partitions.toSorted(byTopic), ({ partition }) => partition);
+  return topics.map(({ name, partitions }) => `${name}:${partitions}`).join(';') || '-';
 }
 
 async function offsets(group: SeenGroup, isVerbose: boolean, around: Around): Promise<void> {
   const { asking } = around;
   const committed = await committedOf(asking, group.id);
   const owned = group.members.toSorted((one, other) => other.assigned.length - one.assigned.length);
-  const isOwned = ({ topic, partition }: TopicPartition) =>
-    owned.some(({ assigned }) => assigned.some(each => each.topic === topic && each.partition === partition));
-  const all = [...owned.flatMap(({ assigned }) => assigned), ...committed.filter(each => !isOwned(each))];
-  const ends = await offsetsAt(
-    asking,
-    all.map(({ topic, partition }) => ({ topic, partition, at: LATEST })),
-    'left out',
-  );
-  const same = ({ topic, partition }: TopicPartition) => {
-    return (other: TopicPartition) => other.topic === topic && other.partition === partition;
-  };
+  const assigned = owned.flatMap(({ assigned }) => assigned);
+  const assignedOf = lookUpIn(assigned);
+  const unassigned = committed.filter(of => !assignedOf(of));
+  const latest = [...assigned, ...unassigned].map(({ topic, partition }) => ({ topic, partition, at: LATEST }));
+  const [readOf, endOf] = [lookUpIn(committed), lookUpIn(await offsetsAt(asking, latest, 'left out'))];
   const row = (of: TopicPartition | undefined, member: SeenMember | undefined) => {
-    const read = of && committed.find(same(of));
-    const end = of && ends.find(same(of))?.offset;
+    const read = of && readOf(of);
+    const end = of && endOf(of)?.offset;
     const lag = read && end !== undefined ? end - read.offset : undefined;
     const epoch = read && read.leaderEpoch >= 0 ? read.leaderEpoch : undefined;
     return [
@@ -144,10 +133,7 @@ async function offsets(group: SeenGroup, isVerbose: boolean, around: Around): Pr
         ? member.assigned.toSorted(byTopic).map(of => row(of, member))
         : [row(undefined, member)],
     ),
-    ...committed
-      .filter(each => !isOwned(each))
-      .sort(byTopic)
-      .map(of => row(of, undefined)),
+    ...unassigned.sort(byTopic).map(of => row(of, undefined)),
   ];
   if (!tell(group, rows.length, around)) return;
   const offsets = ['CURRENT-OFFSET', 'LOG-END-OFFSET', 'LAG', 'CONSUMER-ID', 'HOST', 'CLIENT-ID'];

@@ -6,8 +6,9 @@ import { illegalArgument } from '../../thrown.js';
 import { OffsetCommit } from '../../../wire/apis.js';
 import type { GroupOptions } from '../groups.js';
 import { partitionsNamed } from './scope.js';
-import { byTopic, chosen, committedOf, described, type Committed } from './seen.js';
+import { byTopic, chosen, committedOf, described, widest, type Committed } from './seen.js';
 import { check, GROUP_ID_NOT_FOUND, Thrown, thrownOf, UNKNOWN_TOPIC } from '../../../wire/errors.js';
+import { inTopics, lookUpIn, partitionName } from '../../../partitions.js';
 
 export const SCENARIOS = [
   'to-offset',
@@ -46,10 +47,10 @@ export async function reset(options: GroupOptions, around: Around): Promise<void
   const rows = plans.flatMap(([group, plan]) =>
     plan.sort(byTopic).map(({ topic, partition, offset }) => [group, topic, String(partition), String(offset)]),
   );
-  const width = (column: number) => Math.max(15, ...rows.map(row => row[column]!.length));
+  const [ofGroups, ofTopics] = [widest(15, rows, 0), widest(15, rows, 1)];
   out('');
   for (const [group, topic, partition, offset] of [['GROUP', 'TOPIC', 'PARTITION', 'NEW-OFFSET'], ...rows])
-    out(`${group!.padEnd(width(0))} ${topic!.padEnd(width(1))} ${partition!.padEnd(10)} ${offset}`);
+    out(`${group!.padEnd(ofGroups)} ${topic!.padEnd(ofTopics)} ${partition!.padEnd(10)} ${offset}`);
 }
 
 /** One group's lines are without its name. */
@@ -81,8 +82,8 @@ async function planOf(group: string, options: GroupOptions, around: Around): Pro
     );
   if (options.has('to-earliest')) return at(EARLIEST);
   if (options.has('to-latest')) return at(LATEST);
-  const before = (of: TopicPartition) =>
-    committed.find(({ topic, partition }) => topic === of.topic && partition === of.partition)?.offset;
+  const readOf = lookUpIn(committed);
+  const before = (of: TopicPartition) => readOf(of)?.offset;
   if (options.has('to-current')) {
     const read = partitions.filter(of => before(of) !== undefined).map(of => ({ ...of, offset: before(of)! }));
     const unread = partitions.filter(of => before(of) === undefined);
@@ -100,7 +101,7 @@ async function planOf(group: string, options: GroupOptions, around: Around): Pro
       const offset = before(of);
       if (offset === undefined)
         throw illegalArgument(
-          `Cannot shift offset for partition ${of.topic}-${of.partition} since there is no current committed offset`,
+          `Cannot shift offset for partition ${partitionName(of)} since there is no current committed offset`,
         );
       return { ...of, offset: offset + BigInt(by) };
     });
@@ -126,7 +127,7 @@ async function partitionsOf(
   if (missing.length > 0)
     throw new Thrown(
       'org.apache.kafka.common.errors.UnknownTopicOrPartitionException',
-      `The partitions "${missing.map(({ topic, partition }) => `${topic}-${partition}`).join(',')}" do not exist`,
+      `The partitions "${missing.map(partitionName).join(',')}" do not exist`,
     );
   return named.map(plain);
 }
@@ -138,17 +139,16 @@ async function within(wanted: Next[], { asking, err }: Around): Promise<Next[]> 
       asking,
       wanted.map(each => ({ ...each, at })),
     );
-  const [first, last] = [await at(EARLIEST), await at(LATEST)];
+  const [first, last] = [lookUpIn(await at(EARLIEST)), lookUpIn(await at(LATEST))];
   return wanted.map(next => {
-    const same = ({ topic, partition }: TopicPartition) => topic === next.topic && partition === next.partition;
-    const [least, most] = [first.find(same)!.offset, last.find(same)!.offset];
+    const [least, most] = [first(next)!.offset, last(next)!.offset];
     const offset = next.offset > most ? most : next.offset < least ? least : next.offset;
     const side = next.offset > most ? 'higher than latest' : 'lower than earliest';
     if (offset !== next.offset)
       err(
         logged(
           'WARN',
-          `New offset (${next.offset}) is ${side} offset for topic partition ${next.topic}-${next.partition}. Value will be set to ${offset}.`,
+          `New offset (${next.offset}) is ${side} offset for topic partition ${partitionName(next)}. Value will be set to ${offset}.`,
           LOGGER,
         ),
       );
@@ -178,12 +178,7 @@ function timeOf(options: GroupOptions): bigint {
 }
 
 async function commit(group: string, plan: Next[], { asking }: Around): Promise<void> {
-  const topics = [...new Set(plan.map(({ topic }) => topic))].map(name => ({
-    name,
-    partitions: plan
-      .filter(({ topic }) => topic === name)
-      .map(({ partition, offset }) => ({ partition, offset, leaderEpoch: -1, metadata: '' })),
-  }));
+  const topics = inTopics(plan, ({ partition, offset }) => ({ partition, offset, leaderEpoch: -1, metadata: '' }));
   const question = { group, memberEpoch: -1, memberId: '', instanceId: null, topics };
   await atCoordinator(asking, group, async ({ nodeId }) => {
     const answer = await asking.ask(OffsetCommit, question, nodeId);

@@ -103,6 +103,11 @@ export function byTopic(one: TopicPartition, other: TopicPartition): number {
   return one.partition - other.partition;
 }
 
+/** Of a table's column. Groups times partitions are more rows than a call can have arguments. */
+export function widest(least: number, rows: readonly string[][], column: number): number {
+  return rows.reduce((most, row) => Math.max(most, row[column]!.length), least);
+}
+
 /** Those that `--group` names, or all. */
 export async function chosen(asking: Asking, named: readonly string[], isAll: boolean): Promise<string[]> {
   return (isAll ? (await listed(asking)).map(({ id }) => id) : [...new Set(named)]).sort();
