@@ -131,3 +131,25 @@ fn a_name_that_no_topic_can_have_leaves_what_was_assigned() {
     assert_eq!(refused.unwrap_err().code(), Some(ErrorCode::InvalidTopicException));
     assert_eq!(offsets(&stage).len(), COUNT as usize);
 }
+
+#[test]
+fn what_the_group_has_read_counts_for_just_those_that_still_wait_for_that_answer() {
+    let mut stage = Stage::new(&[("group.id", "g"), ("auto.offset.reset", "earliest")]);
+    for partition in 0..3 {
+        stage.append(partition, &["a", "b", "c"]);
+        stage.committed.insert(partition, PartitionOffset::of(&of(partition), Position::at(1)));
+    }
+    stage.answer(Errand::Coordinator, Question::FindCoordinator { group: "g".to_owned() });
+    stage.consumer.assign(stage.now.monotonic, vec![of(0), of(1)]).unwrap();
+    let asked = stage.consumer.next(stage.now);
+    let (_, question) = asked.into_iter().find(|(errand, _)| *errand == Errand::Committed).unwrap();
+    // Meanwhile one is moved, one is added, and their leader is heard of.
+    stage.consumer.seek(&of(1), SeekTo::offset(2)).unwrap();
+    stage.consumer.assign(stage.now.monotonic, vec![of(0), of(1), of(2)]).unwrap();
+    learn_leaders(&mut stage);
+    stage.run();
+    stage.answer(Errand::Committed, question);
+    assert_eq!(offsets(&stage), [Some(1), Some(2), None]);
+    stage.run();
+    assert_eq!(offsets(&stage), [Some(1), Some(2), Some(1)]);
+}
