@@ -11,6 +11,13 @@ export function lookUpIn<Item extends TopicPartition>(all: readonly Item[]): (of
   return of => named.get(partitionName(of));
 }
 
+/** As answers have them: each partition with the name of its topic. */
+export function outOfTopics<Told extends { partition: number }>(
+  topics: readonly { name: string | null; partitions: readonly Told[] }[],
+): (Told & TopicPartition)[] {
+  return topics.flatMap(({ name, partitions }) => partitions.map(told => ({ ...told, topic: name ?? '' })));
+}
+
 /** As requests have them: each topic once, with what is said of its partitions. */
 export function inTopics<Item extends TopicPartition, Said>(
   all: readonly Item[],

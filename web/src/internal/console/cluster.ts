@@ -5,7 +5,7 @@ import type { Asking } from '../wire/asking.js';
 import { DescribeConfigs, FindCoordinator, ListOffsets, Metadata } from '../wire/apis.js';
 import { NO_ID, type Of } from '../wire/types.js';
 import { check, LEADER_NOT_AVAILABLE, thrownOf, UNKNOWN_TOPIC } from '../wire/errors.js';
-import { inTopics, lookUpIn } from '../partitions.js';
+import { inTopics, lookUpIn, outOfTopics } from '../partitions.js';
 import { persistently } from './persistently.js';
 
 export type TopicMetadata = Of<(typeof Metadata)['answer']>['topics'][number];
@@ -89,9 +89,7 @@ export async function offsetsAt(
   if (partitions.length === 0) return [];
   return persistently(async () => {
     const { topics } = await metadata(asking, [...new Set(partitions.map(({ topic }) => topic))]);
-    const known = lookUpIn(
-      topics.flatMap(({ name, partitions }) => partitions.map(of => ({ topic: name ?? '', ...of }))),
-    );
+    const known = lookUpIn(outOfTopics(topics));
     const byLeader = Map.groupBy(partitions, asked => {
       const leader = known(asked)?.leader;
       if (leader === undefined)

@@ -12,7 +12,7 @@ import { formatOf } from './kcat/format.js';
 import { delimiter, lettered, LETTERS, type Lettered } from './kcat/letters.js';
 import { listMetadata, queryOffsets } from './kcat/metadata.js';
 import { Thrown } from '../../wire/errors.js';
-import { lookUpIn } from '../../partitions.js';
+import { lookUpIn, outOfTopics } from '../../partitions.js';
 
 const UNKNOWN_TOPIC = 'Broker: Unknown topic or partition';
 /** How often it is looked whether everything is read. */
@@ -153,10 +153,8 @@ async function read(reader: Consumer, given: Lettered, around: Around): Promise<
 
 /** Who leads what, where it is to be told. */
 async function leadersOf(given: Lettered, { asking }: Around): Promise<(of: TopicPartition) => number> {
-  const leaders = new Map<string, number>();
-  for (const { name, partitions } of given.has('J') ? (await metadata(asking)).topics : [])
-    for (const { partition, leader } of partitions) leaders.set(`${name} ${partition}`, leader);
-  return ({ topic, partition }) => leaders.get(`${topic} ${partition}`) ?? -1;
+  const known = lookUpIn(given.has('J') ? outOfTopics((await metadata(asking)).topics) : []);
+  return of => known(of)?.leader ?? -1;
 }
 
 /** Says where a partition is read to its end, each time; with `-e` that ends it. */

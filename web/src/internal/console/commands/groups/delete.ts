@@ -7,7 +7,7 @@ import type { GroupOptions } from '../groups.js';
 import { chosen } from './seen.js';
 import { partitionsNamed } from './scope.js';
 import { check, checkNotPassing, thrownOf, UNKNOWN_TOPIC } from '../../../wire/errors.js';
-import { inTopics } from '../../../partitions.js';
+import { inTopics, lookUpIn, outOfTopics } from '../../../partitions.js';
 
 export async function remove(options: GroupOptions, { asking, out }: Around): Promise<void> {
   const done: string[] = [];
@@ -38,13 +38,9 @@ export async function removeOffsets(options: GroupOptions, { asking, out }: Arou
     check(answer);
     return answer;
   });
-  const codes = new Map(
-    answer.topics.flatMap(({ name, partitions }) =>
-      partitions.map(({ partition, errorCode }) => [`${name} ${partition}`, errorCode] as const),
-    ),
-  );
+  const told = lookUpIn(outOfTopics(answer.topics));
   const rows = wanted.map(({ topic, partition }) => {
-    const code = codes.get(`${topic} ${partition}`) ?? UNKNOWN_TOPIC;
+    const code = told({ topic, partition })?.errorCode ?? UNKNOWN_TOPIC;
     return { topic, partition, status: code === 0 ? 'Successful' : `Error: ${thrownOf(code)}`, code };
   });
   out(

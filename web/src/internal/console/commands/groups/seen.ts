@@ -5,6 +5,7 @@ import type { Asking } from '../../../wire/asking.js';
 import { ConsumerGroupDescribe, DescribeGroups, ListGroups, OffsetFetch } from '../../../wire/apis.js';
 import { int16, int32, plainArray, plainString, plainStruct, Reader, type Of } from '../../../wire/types.js';
 import { check, GROUP_ID_NOT_FOUND } from '../../../wire/errors.js';
+import { outOfTopics } from '../../../partitions.js';
 import { persistently } from '../../persistently.js';
 
 export interface SeenMember {
@@ -92,9 +93,7 @@ export async function committedOf(asking: Asking, id: string): Promise<Committed
   return atCoordinator(asking, id, async ({ nodeId }) => {
     const group = (await asking.ask(OffsetFetch, question, nodeId)).groups[0]!;
     check(group);
-    return group.topics
-      .flatMap(({ name: topic, partitions }) => partitions.map(each => ({ topic, ...each })))
-      .filter(({ offset }) => offset >= 0n);
+    return outOfTopics(group.topics).filter(({ offset }) => offset >= 0n);
   });
 }
 
