@@ -20,4 +20,5 @@ pub mod reader;
 pub mod sharing;
 pub mod sim;
 pub mod storage;
+pub mod together;
 pub mod tools;

@@ -46,9 +46,9 @@ fn described(asker: &mut Asker, group: &str) -> Vec<usize> {
     };
     let Ok(Reply::ListGroups(groups)) = asker.ask(Question::ListGroups { broker }) else { panic!("no groups") };
     let kind = groups.into_iter().find(|listed| listed.id == group).expect("its coordinator lists it").kind;
-    let question = Question::DescribeGroup { coordinator: broker, group: group.to_owned(), kind };
-    let Ok(Reply::DescribeGroup(described)) = asker.ask(question) else { panic!("{group} is not described") };
-    described.members.iter().map(|member| member.target.len()).collect()
+    let question = Question::DescribeGroups { coordinator: broker, groups: vec![group.to_owned()], kind };
+    let Ok(Reply::DescribeGroups(described)) = asker.ask(question) else { panic!("{group} is not described") };
+    described[0].members.iter().map(|member| member.target.len()).collect()
 }
 
 /// Members join and leave while records come; all of them are read, and what was committed is not read again.

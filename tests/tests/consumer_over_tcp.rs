@@ -19,6 +19,7 @@ use ottla_tests::{
     moving::records_are_moved_once,
     reader::{Reader, poll_until},
     sharing::three_share_a_topic,
+    together::{a_coordinator_tells_of_each_group, a_leader_tells_of_each_partition},
 };
 
 #[test]
@@ -37,6 +38,13 @@ fn members_join_and_leave_a_classic_group() {
 fn transactions_move_records_once() {
     let host = Host::start(Options::default()).unwrap();
     records_are_moved_once(host.address(), "from", "to");
+}
+
+#[test]
+fn many_are_asked_about_together() {
+    let host = Host::start(Options::default()).unwrap();
+    a_leader_tells_of_each_partition(host.address(), "led");
+    a_coordinator_tells_of_each_group(host.address(), "coordinated");
 }
 
 #[test]

@@ -41,7 +41,7 @@ mod target;
 mod tests;
 mod topics;
 
-use std::time::Duration;
+use std::{sync::Arc, time::Duration};
 
 use self::{
     classic::Classic,
@@ -69,7 +69,7 @@ use crate::{
     error::ErrorCode,
     ids::*,
     rng::Rng,
-    sorted::SortedMap,
+    sorted::{SortedMap, SortedSet},
     time::{Instant, Now},
 };
 
@@ -244,20 +244,14 @@ impl Consumer {
     }
 
     fn ask_for_topics(&mut self, now: Instant, questions: &mut Vec<(Errand, Question)>) {
-        if !self.wants_topics(now, self.options.metadata_age_max) {
+        // Those that match an expression may be any.
+        let errand = if self.subscription.regex().is_some() { Errand::AllTopics } else { Errand::Topics };
+        if !self.errands.may_begin(errand, now) || !self.wants_topics(now, self.options.metadata_age_max) {
             return;
         }
-        let mut names: Vec<String> = self.subscription.names().iter().map(|name| name.to_string()).collect();
-        for topic in self.partitions.keys().map(|of| &of.topic).chain(self.classic.led()) {
-            if !names.iter().any(|name| **name == **topic) {
-                names.push(topic.to_string());
-            }
-        }
-        // Those that match an expression may be any.
-        let (errand, topics) = match self.subscription.regex() {
-            Some(_) => (Errand::AllTopics, None),
-            None => (Errand::Topics, Some(names)),
-        };
+        let read = self.subscription.names().iter().chain(self.partitions.keys().map(|of| &of.topic));
+        let names: SortedSet<&Arc<str>> = read.chain(self.classic.led()).collect();
+        let topics = (errand == Errand::Topics).then(|| names.iter().map(|name| name.to_string()).collect());
         self.ask(now, questions, errand, Question::Metadata { topics, create: false });
     }
 

@@ -48,8 +48,8 @@ impl Question {
             Self::IncrementalAlterConfigs { .. } => Api::IncrementalAlterConfigs,
             Self::DescribeCluster => Api::DescribeCluster,
             Self::ListGroups { .. } => Api::ListGroups,
-            Self::DescribeGroup { kind: GroupType::Consumer, .. } => Api::ConsumerGroupDescribe,
-            Self::DescribeGroup { kind: GroupType::Classic, .. } => Api::DescribeGroups,
+            Self::DescribeGroups { kind: GroupType::Consumer, .. } => Api::ConsumerGroupDescribe,
+            Self::DescribeGroups { kind: GroupType::Classic, .. } => Api::DescribeGroups,
             Self::ListOffsets { .. } | Self::LeaderOffsets { .. } => Api::ListOffsets,
             Self::DeleteRecords { .. } => Api::DeleteRecords,
             Self::Produce(_) | Self::Flush | Self::Pipeline | Self::Close { .. } => Api::Produce,
@@ -62,7 +62,7 @@ impl Question {
             Self::Heartbeat { .. } => Api::Heartbeat,
             Self::LeaveGroup { .. } => Api::LeaveGroup,
             Self::OffsetCommit { .. } => Api::OffsetCommit,
-            Self::OffsetFetch { .. } => Api::OffsetFetch,
+            Self::OffsetFetch { .. } | Self::GroupOffsets { .. } => Api::OffsetFetch,
             Self::InitTransactions | Self::BeginTransaction => Api::InitProducerId,
             Self::AddToTransaction(addition) => addition.api(),
             Self::SendOffsetsToTransaction { .. } => Api::TxnOffsetCommit,
@@ -91,7 +91,8 @@ impl Question {
             Self::ListGroups { broker }
             | Self::LeaderOffsets { broker, .. }
             | Self::OffsetForLeaderEpoch { broker, .. } => Target::Broker(*broker),
-            Self::DescribeGroup { coordinator, .. }
+            Self::DescribeGroups { coordinator, .. }
+            | Self::GroupOffsets { coordinator, .. }
             | Self::ConsumerGroupHeartbeat { coordinator, .. }
             | Self::JoinGroup { coordinator, .. }
             | Self::SyncGroup { coordinator, .. }
@@ -106,7 +107,7 @@ impl Question {
     pub(super) fn version_max(&self, place: &Place) -> i16 {
         let has_no_id = |partition: &SessionPartition| partition.topic_id.is_zero();
         match self {
-            Self::OffsetFetch { .. } => OFFSETS_BY_NAME_UP_TO,
+            Self::OffsetFetch { .. } | Self::GroupOffsets { .. } => OFFSETS_BY_NAME_UP_TO,
             Self::OffsetCommit { offsets, .. } if offsets.iter().any(|of| of.topic_id.is_zero()) => {
                 OFFSETS_BY_NAME_UP_TO
             }
@@ -155,7 +156,8 @@ impl Question {
                 | Self::OffsetCommit { .. }
                 | Self::OffsetFetch { .. }
                 | Self::ListGroups { .. }
-                | Self::DescribeGroup { .. }
+                | Self::DescribeGroups { .. }
+                | Self::GroupOffsets { .. }
                 | Self::SessionFetch(_)
                 | Self::LeaderOffsets { .. }
                 | Self::OffsetForLeaderEpoch { .. }
@@ -177,10 +179,11 @@ impl Question {
             }
             Self::DescribeCluster => describe_cluster::request(head),
             Self::ListGroups { .. } => list_groups::request(head),
-            Self::DescribeGroup { kind: GroupType::Consumer, group, .. } => {
-                consumer_group_describe::request(head, group)
+            Self::DescribeGroups { kind: GroupType::Consumer, groups, .. } => {
+                consumer_group_describe::request(head, groups)
             }
-            Self::DescribeGroup { kind: GroupType::Classic, group, .. } => describe_groups::request(head, group),
+            Self::DescribeGroups { kind: GroupType::Classic, groups, .. } => describe_groups::request(head, groups),
+            Self::GroupOffsets { groups, .. } => offset_fetch::request_of_groups(head, groups),
             Self::ListOffsets { topic, partition, at } => {
                 list_offsets::request(head, &[led(topic, *partition, place, *at)], timeout)
             }
@@ -198,9 +201,7 @@ impl Question {
             Self::Heartbeat { member, .. } => heartbeat::request(head, member),
             Self::LeaveGroup { member, .. } => leave_group::request(head, member),
             Self::OffsetCommit { member, offsets, .. } => offset_commit::request(head, member, offsets),
-            Self::OffsetFetch { member, partitions, is_stable, .. } => {
-                offset_fetch::request(head, member, partitions.as_deref(), *is_stable)
-            }
+            Self::OffsetFetch { member, partitions, .. } => offset_fetch::request(head, member, partitions),
             Self::Produce(_)
             | Self::Flush
             | Self::Pipeline
@@ -229,12 +230,13 @@ impl Question {
             }
             Self::DescribeCluster => describe_cluster::read(answer).map(Reply::DescribeCluster),
             Self::ListGroups { .. } => list_groups::read(answer).map(Reply::ListGroups),
-            Self::DescribeGroup { kind: GroupType::Consumer, .. } => {
-                consumer_group_describe::read(answer).map(Reply::DescribeGroup)
+            Self::DescribeGroups { kind: GroupType::Consumer, groups, .. } => {
+                consumer_group_describe::read(answer, groups).map(Reply::DescribeGroups)
             }
-            Self::DescribeGroup { kind: GroupType::Classic, .. } => {
-                describe_groups::read(answer).map(Reply::DescribeGroup)
+            Self::DescribeGroups { kind: GroupType::Classic, groups, .. } => {
+                describe_groups::read(answer, groups).map(Reply::DescribeGroups)
             }
+            Self::GroupOffsets { groups, .. } => offset_fetch::read_of_groups(answer, groups).map(Reply::GroupOffsets),
             Self::ListOffsets { topic, partition, at } => {
                 let told = list_offsets::read(answer, &[led(topic, *partition, place, *at)])?.pop();
                 told.ok_or_else(|| answer.bad())?.1.map(Reply::ListOffsets)

@@ -12,7 +12,7 @@ pub(super) mod sync_group;
 pub(super) mod txn_offset_commit;
 
 use super::question::PartitionOffset;
-use crate::ids::PartitionIndex;
+use crate::{ids::PartitionIndex, sorted::sort};
 
 /// What members of a classic group are, as they say (`ConsumerProtocol.PROTOCOL_TYPE`).
 const CONSUMERS: &str = "consumer";
@@ -29,6 +29,15 @@ fn by_topic<K: PartialEq, T>(partitions: impl Iterator<Item = (K, T)>) -> impl I
         }
     }
     topics.into_iter()
+}
+
+/// Where an answer tells of each of the groups that were asked for: Kafka's has them shard by shard, and those it refuses first.
+/// `None`: it tells of other groups.
+pub(super) fn places_of(asked: &[String], told: Vec<&str>) -> Option<Vec<usize>> {
+    let mut told: Vec<(&str, usize)> = told.into_iter().zip(0..).collect();
+    sort(&mut told);
+    let place = |id: &String| told.binary_search_by(|(other, _)| (*other).cmp(id)).ok().map(|at| told[at].1);
+    asked.iter().map(place).collect::<Option<_>>().filter(|_| told.len() == asked.len())
 }
 
 impl PartitionOffset {

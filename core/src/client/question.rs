@@ -49,11 +49,16 @@ pub enum Question {
     ListGroups {
         broker: BrokerId,
     },
-    /// By which of two APIs a group is described is for its `kind` to say.
-    DescribeGroup {
+    /// By which of two APIs groups are described is for their `kind` to say. The first error of any is that of all.
+    DescribeGroups {
         coordinator: BrokerId,
-        group: String,
+        groups: Vec<String>,
         kind: GroupType,
+    },
+    /// OffsetFetch of all that each of the groups has an offset of (KIP-709). The first error of any is that of all.
+    GroupOffsets {
+        coordinator: BrokerId,
+        groups: Vec<String>,
     },
     ListOffsets {
         topic: String,
@@ -124,13 +129,11 @@ pub enum Question {
         member: GroupMember,
         offsets: Vec<PartitionOffset>,
     },
+    /// UNSTABLE_OFFSET_COMMIT while an open transaction may change one, which who reads from there has to wait for (KIP-447).
     OffsetFetch {
         coordinator: BrokerId,
         member: GroupMember,
-        /// `None` asks for all that the group has an offset of.
-        partitions: Option<Vec<(String, PartitionIndex)>>,
-        /// UNSTABLE_OFFSET_COMMIT while an open transaction may change one, which who reads from there has to wait for (KIP-447).
-        is_stable: bool,
+        partitions: Vec<NamedPartition>,
     },
     /// The producer takes its `transactional.id`: whoever had it can do no more, and what he left open is aborted.
     InitTransactions,

@@ -24,7 +24,10 @@ pub enum Reply {
     IncrementalAlterConfigs,
     DescribeCluster(ClusterDescription),
     ListGroups(Vec<ListedGroup>),
-    DescribeGroup(DescribedGroup),
+    /// One for each group asked, in order.
+    DescribeGroups(Vec<DescribedGroup>),
+    /// The same.
+    GroupOffsets(Vec<Vec<PartitionOffset>>),
     /// `None`: no record is so late.
     ListOffsets(Option<FoundOffset>),
     /// The partition's new log start.

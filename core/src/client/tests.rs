@@ -1,6 +1,7 @@
 //! A client against a broker that follows a script.
 
 mod failures;
+mod groups;
 mod hostile;
 mod led;
 mod metadata;

@@ -6,6 +6,7 @@
 
 mod brokers;
 mod configs;
+mod delta;
 mod effective;
 mod partition;
 mod quotas;
@@ -19,6 +20,7 @@ use std::sync::Arc;
 pub use self::{
     brokers::{BrokerRegistration, ControllerRegistration},
     configs::{ConfigResource, Configs, ResourceKind},
+    delta::TopicsDelta,
     partition::{PartitionRegistration, RECOVERING},
     quotas::{QuotaFilter, QuotaMatch, QuotaPart, QuotaSubject, Quotas},
     topics::{TopicRegistration, Topics},

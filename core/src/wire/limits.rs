@@ -25,7 +25,7 @@ pub const TAGGED_FIELDS_MAX: usize = 16;
 pub const TAGGED_BYTES_MAX: usize = 64 * 1024;
 
 /// Of a request, beside `socket.request.max.bytes`.
-pub fn body_bytes_max(api: Api) -> usize {
+pub const fn body_bytes_max(api: Api) -> usize {
     match api {
         Api::Produce => usize::MAX,
         Api::Fetch

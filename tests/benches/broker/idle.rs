@@ -1,4 +1,4 @@
-//! What partitions cost that nobody uses: three brokers in one process keep each on all three.
+//! What partitions and topics cost that nobody uses: three brokers in one process keep each on all three.
 
 use std::{
     thread::sleep,
@@ -14,7 +14,13 @@ use ottla_tests::{
 
 use super::table::{Aim, Figure, Table, median};
 
-const COUNTS: [u32; 4] = [10, 100, 1_000, 5_000];
+const CROWDS: [Crowd; 5] = [
+    Crowd::Partitions(10),
+    Crowd::Partitions(100),
+    Crowd::Partitions(1_000),
+    Crowd::Partitions(5_000),
+    Crowd::Topics(3_500),
+];
 /// After they were made.
 const SETTLING: Duration = Duration::from_secs(5);
 const IDLE: Duration = Duration::from_secs(10);
@@ -25,15 +31,26 @@ const BATCHES: u32 = 4_000;
 /// What a batch may cost, of what it costs among the fewest.
 const AIM: f64 = 1.2;
 
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Crowd {
+    /// Of one topic.
+    Partitions(u32),
+    /// Of one partition each.
+    Topics(u32),
+}
+
 pub fn measure(table: &mut Table) {
-    let name = |count| format!("three brokers idle partitions {count}");
-    let wanted: Vec<u32> = COUNTS.into_iter().filter(|count| table.wants(&name(*count))).collect();
+    let name = |crowd| match crowd {
+        Crowd::Partitions(count) => format!("three brokers idle partitions {count}"),
+        Crowd::Topics(count) => format!("three brokers idle topics {count}"),
+    };
+    let wanted: Vec<Crowd> = CROWDS.into_iter().filter(|crowd| table.wants(&name(*crowd))).collect();
     if wanted.is_empty() {
         return;
     }
-    let mut fewest = Cluster::start(COUNTS[0]);
-    for count in wanted {
-        let mut other = (count != COUNTS[0]).then(|| Cluster::start(count));
+    let mut fewest = Cluster::start(CROWDS[0]);
+    for crowd in wanted {
+        let mut other = (crowd != CROWDS[0]).then(|| Cluster::start(crowd));
         let (mut first, mut micros) = (Vec::new(), Vec::new());
         for _ in 0..ROUNDS {
             first.push(fewest.micros_per_batch());
@@ -43,7 +60,7 @@ pub fn measure(table: &mut Table) {
         let micros = if micros.is_empty() { first } else { median(micros) };
         let measured = other.as_ref().unwrap_or(&fewest);
         table.add(
-            &name(count),
+            &name(crowd),
             &[
                 Figure { name: "MB", value: measured.megabytes, aim: None },
                 Figure { name: "% of a CPU", value: measured.idle * 100.0, aim: None },
@@ -67,15 +84,21 @@ struct Cluster {
 }
 
 impl Cluster {
-    fn start(count: u32) -> Self {
-        let partitions = format!("num.partitions={count}");
+    fn start(crowd: Crowd) -> Self {
+        let (topics, partitions) = match crowd {
+            Crowd::Partitions(count) => (1, count),
+            Crowd::Topics(count) => (count, 1),
+        };
+        let partitions = format!("num.partitions={partitions}");
         let arguments =
             ["--brokers", "3", "--port", "0", "--config", &partitions, "--config", "default.replication.factor=3"];
         let host = Program::start(env!("CARGO_BIN_EXE_ottla-host"), &arguments);
         let mut client = host.connect();
         client.ask(&frames::metadata(1, "idle", true)).expect("an answer");
-        let created = client.ask(&frames::create_replicated_topic(2, "busy", &[1, 2, 3], &[])).expect("an answer");
-        assert_eq!(frames::created(created), 0, "creating a topic");
+        for name in (1..topics).map(|number| format!("idle-{number}")).chain(["busy".to_owned()]) {
+            let created = client.ask(&frames::create_replicated_topic(2, &name, &[1, 2, 3], &[])).expect("an answer");
+            assert_eq!(frames::created(created), 0, "creating a topic");
+        }
         sleep(SETTLING);
         let (before, begun) = (cpu_of(&host), Instant::now());
         sleep(IDLE);

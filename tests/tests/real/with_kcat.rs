@@ -164,9 +164,9 @@ fn member(address: SocketAddr, file: &Path) -> Child {
 fn wait_until_both_are_in(address: SocketAddr) {
     let mut asker = Asker::new(address);
     insist("both are in", || {
-        let (group, kind) = ("shared".to_owned(), GroupType::Classic);
-        match asker.ask(Question::DescribeGroup { coordinator: BrokerId(1), group, kind }) {
-            Ok(Reply::DescribeGroup(group)) if group.state == "Stable" && group.members.len() == 2 => Ok(()),
+        let (groups, kind) = (vec!["shared".to_owned()], GroupType::Classic);
+        match asker.ask(Question::DescribeGroups { coordinator: BrokerId(1), groups, kind }) {
+            Ok(Reply::DescribeGroups(told)) if told[0].state == "Stable" && told[0].members.len() == 2 => Ok(()),
             told => Err(format!("{told:?}")),
         }
     });

@@ -5,14 +5,20 @@ use std::{pin::pin, time::Duration};
 use futures::{FutureExt, future::select};
 use gloo_timers::future::sleep;
 use ottla_core::{
-    client::{Question, Reply, question::GroupMember, reply::ListedGroup},
+    client::{
+        Question, Reply,
+        question::GroupMember,
+        reply::{GroupType, ListedGroup},
+    },
     config::topic::OFFSETS_TOPIC,
     error::ErrorCode,
     ids::BrokerId,
+    sorted::sort_by,
+    wire::{Api, limits},
 };
 use ottla_js::error::Refusal;
 
-use super::{Cluster, Told};
+use super::{Cluster, Told, calls::unexpected};
 use crate::{
     broker, clock,
     convert::{self, GroupView},
@@ -24,6 +30,9 @@ const PATIENCE: Duration = Duration::from_secs(5);
 const REST: Duration = Duration::from_millis(250);
 /// So much longer a start may take for the members of the last life. Who is left then goes when its session is over.
 const DISMISSAL: Duration = Duration::from_secs(3);
+/// Groups in one request. So many of the longest ids fit one that a broker takes: it would end the connection, and none be told of.
+const GROUPS_AT_ONCE: usize = 50;
+const _: () = assert!(GROUPS_AT_ONCE * (limits::STRING_BYTES_MAX + 16) < limits::body_bytes_max(Api::OffsetFetch));
 
 impl Cluster {
     /// Refuses while a coordinator is missing: its groups would be taken for gone. Those that move just
@@ -63,7 +72,7 @@ impl Cluster {
     async fn groups_now(&self, is_meant: fn(&ListedGroup) -> bool) -> Result<Vec<GroupView>, Refusal> {
         let Reply::Metadata(metadata) = self.ask(Question::Metadata { topics: None, create: false }, None).await?
         else {
-            return Err(Refusal::closed());
+            return Err(unexpected());
         };
         let offsets = metadata.topics.iter().find(|topic| topic.name == OFFSETS_TOPIC);
         let leads = |leader| offsets.is_some_and(|topic| topic.partitions.iter().any(|of| of.leader == leader));
@@ -79,28 +88,32 @@ impl Cluster {
                 Err(why) if leads(Some(broker.id)) => return Err(why),
                 _ => continue,
             };
-            for group in listed.into_iter().filter(is_meant) {
-                match self.look_at(broker.id, group).await {
-                    Ok(view) => groups.push(view),
-                    Err(why) if why.retriable => return Err(why),
-                    // It is gone, or cannot be described: no member's bytes may hide all other groups.
-                    Err(_) => {}
+            for kind in [GroupType::Classic, GroupType::Consumer] {
+                let meant = listed.iter().filter(|group| group.kind == kind && is_meant(group));
+                let ids: Vec<String> = meant.map(|group| group.id.clone()).collect();
+                let mut left: Vec<&[String]> = ids.chunks(GROUPS_AT_ONCE).collect();
+                while let Some(ids) = left.pop() {
+                    match self.look_at(broker.id, kind, ids).await {
+                        Ok(views) => groups.extend(views),
+                        Err(why) if why.retriable => return Err(why),
+                        // One is gone, or there is more to tell than an answer may be long: no group's bytes may hide others.
+                        Err(_) if ids.len() > 1 => left.extend(ids.chunks(ids.len() / 2)),
+                        Err(_) => {}
+                    }
                 }
             }
         }
+        // So that none changes its place when its coordinator moves.
+        sort_by(&mut groups, |one, other| one.id.cmp(&other.id));
         Ok(groups)
     }
 
-    async fn look_at(
-        &self,
-        coordinator: BrokerId,
-        ListedGroup { id, kind, .. }: ListedGroup,
-    ) -> Result<GroupView, Refusal> {
-        let question = Question::DescribeGroup { coordinator, group: id.clone(), kind };
-        let Reply::DescribeGroup(group) = self.ask(question, None).await? else { return Err(Refusal::closed()) };
-        let member = GroupMember { group: id.clone(), epoch: -1, ..GroupMember::default() };
-        let question = Question::OffsetFetch { coordinator, member, partitions: None, is_stable: false };
-        let Reply::OffsetFetch(offsets) = self.ask(question, None).await? else { return Err(Refusal::closed()) };
-        Ok(GroupView { id, coordinator, group, offsets })
+    async fn look_at(&self, coordinator: BrokerId, kind: GroupType, ids: &[String]) -> Result<Vec<GroupView>, Refusal> {
+        let question = Question::DescribeGroups { coordinator, groups: ids.to_vec(), kind };
+        let Reply::DescribeGroups(groups) = self.ask(question, None).await? else { return Err(unexpected()) };
+        let question = Question::GroupOffsets { coordinator, groups: ids.to_vec() };
+        let Reply::GroupOffsets(offsets) = self.ask(question, None).await? else { return Err(unexpected()) };
+        let all = ids.iter().cloned().zip(groups).zip(offsets);
+        Ok(all.map(|((id, group), offsets)| GroupView { id, coordinator, group, offsets }).collect())
     }
 }

@@ -4,6 +4,7 @@ use js_sys::Array;
 use ottla_core::{
     client::reply::{ClusterMetadata, PartitionMetadata},
     ids::{BrokerId, Offset},
+    sorted::sort_by,
 };
 use ottla_js::{memory, value::to_js};
 use serde::Serialize;
@@ -67,7 +68,8 @@ impl Cluster {
     /// What Metadata says, and for each partition what its leader's log says; without a leader, whoever has one.
     pub(super) async fn topics_of(&self, metadata: ClusterMetadata) -> Told {
         let seats = self.0.seats()?;
-        let logs = together::all(seats.iter().map(|seat| async { (seat.id, seat.logs().await) })).await;
+        let mut logs = together::all(seats.iter().map(|seat| async { (seat.id, seat.logs().await) })).await;
+        logs.iter_mut().for_each(|(_, logs)| sort_by(logs, |one, other| key(one).cmp(&key(other))));
         let topics = metadata.topics.into_iter().filter(|topic| topic.error.is_none());
         let topics: Vec<_> = topics
             .map(|topic| {
@@ -126,9 +128,15 @@ impl Cluster {
     }
 }
 
+fn key(log: &LogStanding) -> (&str, i32) {
+    (&log.topic, log.partition)
+}
+
+/// Each broker's `logs` are in the order of their `key`: there may be ten thousand.
 fn partition_of(logs: &[(BrokerId, Vec<LogStanding>)], topic: &str, told: &PartitionMetadata) -> Partition {
-    let is_it = |log: &&LogStanding| log.topic == topic && log.partition == told.partition;
-    let on = |logs: &[LogStanding]| logs.iter().find(is_it).cloned();
+    let on = |logs: &[LogStanding]| {
+        logs.binary_search_by(|log| key(log).cmp(&(topic, told.partition))).ok().map(|at| logs[at].clone())
+    };
     let of_leader = logs.iter().find(|(broker, _)| Some(*broker) == told.leader).and_then(|(_, logs)| on(logs));
     let log = of_leader.or_else(|| logs.iter().find_map(|(_, logs)| on(logs)));
     let ids = |ids: &[BrokerId]| ids.iter().map(|id| id.0).collect();

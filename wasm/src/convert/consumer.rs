@@ -20,10 +20,7 @@ use ottla_js::{
 use serde::{Deserialize, Serialize};
 use wasm_bindgen::JsValue;
 
-use super::{
-    offset_at,
-    reply::{JsRecord, found_offset, js_record},
-};
+use super::reply::{JsRecord, js_record};
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
 struct JsPartition {
@@ -35,7 +32,6 @@ struct JsPartition {
 #[serde(rename_all = "camelCase", rename_all_fields = "camelCase")]
 enum JsAsked {
     Subscribe { topics: Vec<String> },
-    Pattern { regex: String },
     Assign { partitions: Vec<JsPartition> },
     Poll { within_ms: u32 },
     Seek { places: Vec<JsPlace> },
@@ -43,16 +39,10 @@ enum JsAsked {
     Resume { partitions: Vec<JsPartition> },
     Assignment {},
     GroupMetadata {},
-    Position { of: JsPartition },
     Commit { offsets: Option<Vec<JsOffset>> },
     Committed { partitions: Vec<JsPartition> },
-    Offsets { partitions: Vec<JsPartition>, at: Preserved },
     Close { within_ms: u32 },
 }
-
-#[derive(Deserialize)]
-#[serde(transparent)]
-struct Preserved(#[serde(with = "serde_wasm_bindgen::preserve")] JsValue);
 
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -117,7 +107,6 @@ pub fn asked(what: JsValue) -> Result<Asked, Refusal> {
         JsAsked::Subscribe { topics } => {
             Asked::Subscribe(Subscription::Topics(topics.into_iter().map(Into::into).collect()))
         }
-        JsAsked::Pattern { regex } => Asked::Subscribe(Subscription::Pattern(regex)),
         JsAsked::Assign { partitions } => Asked::Assign(all(partitions)),
         JsAsked::Poll { within_ms } => Asked::Poll { within: millis(within_ms) },
         JsAsked::Seek { places } => Asked::Seek(places.into_iter().map(Into::into).collect()),
@@ -125,13 +114,8 @@ pub fn asked(what: JsValue) -> Result<Asked, Refusal> {
         JsAsked::Resume { partitions } => Asked::Resume(all(partitions)),
         JsAsked::Assignment {} => Asked::Assignment,
         JsAsked::GroupMetadata {} => Asked::GroupMetadata,
-        JsAsked::Position { of } => Asked::Position(of.into()),
         JsAsked::Commit { offsets } => Asked::Commit(offsets.map(|all| all.into_iter().map(Into::into).collect())),
         JsAsked::Committed { partitions } => Asked::Committed(all(partitions)),
-        JsAsked::Offsets { partitions, at } => {
-            let at = offset_at(&at.0)?;
-            Asked::Offsets(all(partitions).into_iter().map(|of| (of, at)).collect())
-        }
         JsAsked::Close { within_ms } => Asked::Close { within: millis(within_ms) },
     })
 }
@@ -186,7 +170,6 @@ pub fn told(reply: ConsumerReply) -> JsValue {
     match reply {
         ConsumerReply::Done => JsValue::UNDEFINED,
         ConsumerReply::Polled(polled) => to_js(&js_polled(polled)),
-        ConsumerReply::Position(Position { offset, .. }) => js_sys::BigInt::from(offset).into(),
         ConsumerReply::Assignment(all) => {
             let assigned = |(of, position, lag): (NamedPartition, Option<Position>, _)| {
                 let leader_epoch = position.and_then(|position| position.epoch);
@@ -208,10 +191,8 @@ pub fn told(reply: ConsumerReply) -> JsValue {
             };
             to_js(&offsets.into_iter().map(offset).collect::<Vec<_>>())
         }
-        ConsumerReply::Offsets(found) => {
-            let found = found.into_iter().map(|found| found.map_or(JsValue::UNDEFINED, found_offset));
-            found.collect::<js_sys::Array>().into()
-        }
+        // Nobody in a page asks for these: a position is in the assignment, and offsets are the cluster's to tell.
+        ConsumerReply::Position(_) | ConsumerReply::Offsets(_) => JsValue::UNDEFINED,
     }
 }
 

@@ -17,6 +17,8 @@ const TRACE_EVERY = 200;
 const STATUS_EVERY = 400;
 const STATUS_EVERY_AT_REST = 2_000;
 const TOPICS_EVERY = 500;
+/** Where that is longer. Brokers do nothing else while they tell of their logs, which takes them about a fifth of this. */
+const TOPICS_EVERY_FOR_A_PARTITION = 0.5;
 
 export class Live extends Changing {
   /** As of the last look, whether the strip is held or not. Of all brokers. */
@@ -170,8 +172,13 @@ export class Live extends Changing {
       isChanged = true;
     }
     if (isChanged && this.#cluster === cluster) this.changed();
-    if (topicChanges !== this.#topicsSeen && now - this.#topicsAt >= TOPICS_EVERY && !this.#isAskingForTopics)
+    if (topicChanges !== this.#topicsSeen && now - this.#topicsAt >= this.#topicsEvery && !this.#isAskingForTopics)
       void this.#askForTopics(cluster, topicChanges);
+  }
+
+  get #topicsEvery(): number {
+    const count = this.topics.reduce((sum, { partitions }) => sum + partitions.length, 0);
+    return Math.max(TOPICS_EVERY, count * TOPICS_EVERY_FOR_A_PARTITION);
   }
 
   /** Beside everything else: without a leader for its partitions, or cut off from it, a cluster is slow to answer. */

@@ -84,6 +84,37 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
       await tab.choose('#language', 'en');
     });
 
+  for (const [language, width] of plainOnlyIn('en', [
+    ['en', 1280],
+    ['zh-Hans', 360],
+  ]))
+    test(`of many topics a hundred and the selected one are shown, and more by keyboard: ${language}, ${width} px`, async () => {
+      const names = Array.from({ length: 105 }, (_, at) => `many-${language}-${100 + at}`);
+      await tab.driver.resize(width, 900);
+      await tab.choose('#language', language);
+      const count = await tab.look<number>(
+        `await Promise.all(of.map(name => ottla.cluster.createTopic({ name, partitions: 1, replicationFactor: 1 })));
+         location.hash = '#live/topics/' + of.at(-1);
+         return (await ottla.cluster.topics()).length;`,
+        names,
+      );
+      await tab.has('.more-topics', String(count));
+      await tab.has('.topics tbody tr:nth-child(101):last-child [aria-current]', names.at(-1)!);
+      await tab.tabTo('.more-topics');
+      expect(await violations(tab)).toEqual([]);
+      await tab.screenshot(`topics-many-${language}`);
+      await tab.driver.press('Enter');
+      const rows = `[...root.querySelectorAll('.topics tbody tr')]`;
+      await tab.until(
+        'all rows',
+        `return ${rows}.length === of && root.activeElement?.matches('.topics .scroll')`,
+        count,
+      );
+      await tab.until('their configs', `return ${rows}.every(row => row.cells[6].textContent !== '–')`);
+      await tab.look(`await Promise.all(of.map(name => ottla.cluster.deleteTopic(name)))`, names);
+      await tab.choose('#language', 'en');
+    });
+
   test('more partitions than a request can hold are refused in plain words', async () => {
     await tab.show('topics');
     await tab.fill('.create [name=name]', 'huge');

@@ -168,6 +168,47 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
     expect(found).toEqual({ had, committed: committed === undefined ? [] : [committed] });
   });
 
+  test('what one poll gave of several partitions is given back for those that are paused, and comes once', async () => {
+    const found = await tab.look(`${OPEN}
+      const places = [0, 1, 2, 3].map(partition => ({ topic: 't', partition }));
+      await producer.send({ topic: 't', messages: [...'abcdefgh'].map((value, at) => ({ value, partition: at >> 1 })) });
+      const consumer = kafka.consumer({ config: { 'auto.offset.reset': 'earliest' } });
+      await consumer.assign(places);
+      const paused = [places[0], places[1], places[3]];
+      let had = '';
+      for await (const { message } of consumer) {
+        had += text(message.value);
+        if (had === 'a') await consumer.pause(paused);
+        if (had === 'aef') await consumer.resume(paused);
+        if (had.length === 8) break;
+      }
+      await cluster.stop();
+      return [had.slice(0, 3), [...had.slice(3)].sort().join('')];`);
+    expect(found).toEqual(['aef', 'bcdgh']);
+  });
+
+  test('groups of both protocols are described by their ids, also where they are too large for one answer', async () => {
+    const found = await tab.look(`${OPEN}
+      await admin.createTopics({ topics: [{ name: 'wide', partitions: 100 }] });
+      const metadata = 'm'.repeat(4_000);
+      for (let number = 69; number >= 10; number--) {
+        const offset = BigInt(number);
+        const offsets = Array.from({ length: 100 }, (_, partition) => ({ topic: 'wide', partition, offset, metadata }));
+        await admin.setOffsets({ groupId: 'g' + number, offsets });
+      }
+      const member = kafka.consumer({ groupId: 'a' });
+      let isIn = false;
+      await member.subscribe({ topics: ['t'], assigned: () => void (isIn = true) });
+      await member.run({ eachMessage() {} });
+      await until(() => isIn);
+      const groups = await admin.describeGroups();
+      await cluster.stop();
+      return groups.map(({ id, protocol, members, offsets }) =>
+        protocol === 'consumer' ? [id, members.length] : [id, offsets.length, Number(offsets[0].offset)]);`);
+    const classic = Array.from({ length: 60 }, (_, at) => [`g${10 + at}`, 100, 10 + at]);
+    expect(found).toEqual([['a', 1], ...classic]);
+  });
+
   test('a message says which leader wrote it, and a commit keeps that, but not an offset that is set', async () => {
     const found = await tab.look(`${OPEN}
       await producer.send({ topic: 't', messages: ['a', 'b'].map(value => ({ value, partition: 0 })) });

@@ -37,6 +37,20 @@ test('changes are looked up, not faster than twice a second', async () => {
   live.leave();
 });
 
+test('those of thousands of partitions less often, and the last one all the same', async () => {
+  const { cluster, live } = await following();
+  await cluster.createTopic({ name: 't', partitions: 4_000 });
+  const topics = vi.spyOn(cluster, 'topics');
+  for (let at = 0; at < 50; at++) {
+    await cluster.produce({ topic: 't', partition: 0, records: [{ value: 'x' }] });
+    await vi.advanceTimersByTimeAsync(100);
+  }
+  await vi.advanceTimersByTimeAsync(2_500);
+  expect(topics.mock.calls.length).toBeLessThanOrEqual(4);
+  expect(live.topics[0]?.partitions[0]?.highWatermark).toBe(50n);
+  live.leave();
+});
+
 test('a held strip stands still while the rest goes on', async () => {
   const { cluster, live } = await following();
   live.hold(true);

@@ -1,14 +1,15 @@
-//! ConsumerGroupDescribe of one group, asked of its coordinator (KIP-848).
+//! ConsumerGroupDescribe of groups, asked of their coordinator (KIP-848).
 
 use kafka_wire::{
     ConsumerGroupDescribeRequest, ConsumerGroupDescribeResponse,
-    consumer_group_describe_response::{Assignment, Member},
+    consumer_group_describe_response::{self, Assignment, Member},
 };
 use kafka_wire_core::StrBytes;
 
 use crate::{
     client::{
         ClientError,
+        group::places_of,
         message::{Answer, Head},
         reply::{DescribedGroup, DescribedMember, GroupType},
     },
@@ -16,15 +17,19 @@ use crate::{
     ids::PartitionIndex,
 };
 
-pub(in crate::client) fn request(head: Head<'_>, group: &str) -> Result<Frame, ClientError> {
+pub(in crate::client) fn request(head: Head<'_>, groups: &[String]) -> Result<Frame, ClientError> {
     let mut request = ConsumerGroupDescribeRequest::default();
-    request.group_ids = vec![StrBytes::from(group)];
+    request.group_ids = groups.iter().map(|id| StrBytes::from(id.as_str())).collect();
     head.frame(&request)
 }
 
-pub(in crate::client) fn read(answer: &Answer) -> Result<DescribedGroup, ClientError> {
+pub(in crate::client) fn read(answer: &Answer, groups: &[String]) -> Result<Vec<DescribedGroup>, ClientError> {
     let told: ConsumerGroupDescribeResponse = answer.decode()?;
-    let group = told.groups.into_iter().next().ok_or(answer.bad())?;
+    let places = places_of(groups, told.groups.iter().map(|group| &*group.group_id).collect()).ok_or(answer.bad())?;
+    places.into_iter().map(|place| described(&told.groups[place])).collect()
+}
+
+fn described(group: &consumer_group_describe_response::DescribedGroup) -> Result<DescribedGroup, ClientError> {
     if let Some(error) = ClientError::from_answer(group.error_code, group.error_message.as_deref()) {
         return Err(error);
     }

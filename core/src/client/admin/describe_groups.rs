@@ -1,15 +1,16 @@
-//! DescribeGroups of one classic group, asked of its coordinator.
+//! DescribeGroups of classic groups, asked of their coordinator.
 
 use bytes::Bytes;
 use kafka_wire::{
     DescribeGroupsRequest, DescribeGroupsResponse, decode_consumer_protocol_assignment,
-    describe_groups_response::DescribedGroupMember,
+    describe_groups_response::{self, DescribedGroupMember},
 };
 use kafka_wire_core::StrBytes;
 
 use crate::{
     client::{
         ClientError,
+        group::places_of,
         message::{Answer, Head},
         reply::{DescribedGroup, DescribedMember, GroupType},
     },
@@ -18,15 +19,19 @@ use crate::{
     wire::limits,
 };
 
-pub(in crate::client) fn request(head: Head<'_>, group: &str) -> Result<Frame, ClientError> {
+pub(in crate::client) fn request(head: Head<'_>, groups: &[String]) -> Result<Frame, ClientError> {
     let mut request = DescribeGroupsRequest::default();
-    request.groups = vec![StrBytes::from(group)];
+    request.groups = groups.iter().map(|id| StrBytes::from(id.as_str())).collect();
     head.frame(&request)
 }
 
-pub(in crate::client) fn read(answer: &Answer) -> Result<DescribedGroup, ClientError> {
+pub(in crate::client) fn read(answer: &Answer, groups: &[String]) -> Result<Vec<DescribedGroup>, ClientError> {
     let told: DescribeGroupsResponse = answer.decode()?;
-    let group = told.groups.into_iter().next().ok_or(answer.bad())?;
+    let places = places_of(groups, told.groups.iter().map(|group| &*group.group_id).collect()).ok_or(answer.bad())?;
+    places.into_iter().map(|place| described(&told.groups[place])).collect()
+}
+
+fn described(group: &describe_groups_response::DescribedGroup) -> Result<DescribedGroup, ClientError> {
     if let Some(error) = ClientError::from_answer(group.error_code, group.error_message.as_deref()) {
         return Err(error);
     }

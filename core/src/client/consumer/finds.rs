@@ -82,10 +82,8 @@ impl Consumer {
                 }
                 Asked::Committed(partitions) => {
                     let Some(coordinator) = self.membership.coordinator else { continue };
-                    let partitions = Some(partitions.iter().map(|of| (of.topic.to_string(), of.partition)).collect());
-                    let question =
-                        Question::OffsetFetch { coordinator, member: self.as_nobody(), partitions, is_stable: true };
-                    all.push((Errand::Find(*call, 0), question));
+                    let (member, partitions) = (self.as_nobody(), partitions.clone());
+                    all.push((Errand::Find(*call, 0), Question::OffsetFetch { coordinator, member, partitions }));
                 }
             }
         }

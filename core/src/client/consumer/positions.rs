@@ -31,11 +31,10 @@ impl Consumer {
         let mut unknown = Vec::new();
         for (of, partition) in self.partitions.iter_mut().filter(|(_, partition)| partition.place == Place::Committed) {
             partition.awaits = (!partition.is_revoked).then_some(Errand::Committed);
-            unknown.extend(partition.awaits.map(|_| (of.topic.to_string(), of.partition)));
+            unknown.extend(partition.awaits.map(|_| of.clone()));
         }
         if !unknown.is_empty() {
-            let (member, partitions) = (self.as_reader(), Some(unknown));
-            let question = Question::OffsetFetch { coordinator, member, partitions, is_stable: true };
+            let question = Question::OffsetFetch { coordinator, member: self.as_reader(), partitions: unknown };
             self.ask(now, questions, Errand::Committed, question);
         }
     }

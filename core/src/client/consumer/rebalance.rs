@@ -55,6 +55,10 @@ impl Consumer {
             let revoked = self.partitions.iter().filter(|(_, partition)| partition.is_revoked);
             return Some(Polled::Revoked(revoked.map(|(of, _)| of.clone()).collect()));
         }
+        // It has nothing that it is not to have, so that is all of it.
+        if self.partitions.len() == self.membership.target.len() {
+            return None;
+        }
         // Topics that nobody knows the names of yet are taken when they are known.
         let target = self.membership.target.named(&self.topics);
         let new: Vec<_> = target.into_iter().filter(|(of, _)| !self.partitions.contains_key(of)).collect();

@@ -72,9 +72,9 @@ impl Topics {
         self.topics.retain(|name, _| kept.contains(&**name));
     }
 
-    /// Of a topic that a coordinator names by its id.
-    pub fn name(&self, id: TopicId) -> Option<Arc<str>> {
-        self.topics.iter().find(|(_, topic)| topic.id == id).map(|(name, _)| Arc::clone(name))
+    /// A coordinator names topics by their ids.
+    pub fn ids(&self) -> impl Iterator<Item = (&Arc<str>, TopicId)> {
+        self.topics.iter().map(|(name, topic)| (name, topic.id))
     }
 
     pub fn id(&self, name: &str) -> TopicId {

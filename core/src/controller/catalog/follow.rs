@@ -141,13 +141,14 @@ impl Catalog {
         if self.follow_broker_configs(image) {
             changes.push(Change::BrokerConfigured);
         }
-        for gone in before.topics().iter().filter(|topic| image.topic(topic.id()).is_none()) {
+        let delta = image.topics_since(&before);
+        for gone in delta.gone {
             if let Some(topic) = self.topics.remove(&gone.id()) {
                 self.names.remove(&topic.name);
                 changes.push(Change::TopicDeleted(topic));
             }
         }
-        for topic in image.topics().iter() {
+        for topic in delta.changed {
             self.follow_topic(image, before.topic(topic.id()), topic, &mut changes);
         }
         if let Some(followed) = &mut self.followed {
@@ -185,10 +186,7 @@ impl Catalog {
             (known.overrides, known.config) = (overrides, config);
             changes.push(Change::TopicConfigured(id));
         }
-        // Images share the topics that did not change.
-        if before.is_none_or(|before| !std::ptr::eq(before, topic)) {
-            self.tell_placements(before, topic, changes);
-        }
+        self.tell_placements(before, topic, changes);
     }
 
     fn tell_placements(

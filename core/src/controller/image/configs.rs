@@ -49,7 +49,7 @@ type Values = SortedMap<Arc<str>, Arc<str>>;
 
 /// No resource is there without a value.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub struct Configs(SortedMap<ConfigResource, Arc<Values>>);
+pub struct Configs(pub(super) SortedMap<ConfigResource, Arc<Values>>);
 
 impl Configs {
     pub fn get(&self, resource: &ConfigResource) -> Option<&Values> {

@@ -13,7 +13,7 @@ use crate::{
 /// All topics, by their ids and by their names.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Topics {
-    by_id: SortedMap<TopicId, Arc<TopicRegistration>>,
+    pub(super) by_id: SortedMap<TopicId, Arc<TopicRegistration>>,
     /// Exactly the names of `by_id`.
     names: TopicNames,
     /// Of all topics together.

@@ -11,7 +11,11 @@ use ottla_core::{
     config::value::Value,
     rng::Rng,
 };
-use ottla_tests::{moving::records_are_moved_once, sharing::three_share_a_topic};
+use ottla_tests::{
+    moving::records_are_moved_once,
+    sharing::three_share_a_topic,
+    together::{a_coordinator_tells_of_each_group, a_leader_tells_of_each_partition},
+};
 
 use super::apache::apache;
 use crate::tools::{java, run};
@@ -29,6 +33,12 @@ fn our_consumers_share_a_topic_of_apache_kafka_among_themselves() {
 #[test]
 fn our_producer_moves_records_of_apache_kafka_in_transactions() {
     records_are_moved_once(apache(), "moved-by-ours-from", "moved-by-ours-to");
+}
+
+#[test]
+fn our_client_asks_apache_kafka_about_many_together() {
+    a_leader_tells_of_each_partition(apache(), "led-together");
+    a_coordinator_tells_of_each_group(apache(), "coordinated-together");
 }
 
 /// A generation of a group.

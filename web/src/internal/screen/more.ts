@@ -11,6 +11,7 @@ const WORDS = {
   groups: 'groups.more.groups',
   offsets: 'groups.more.partitions',
   partitions: 'topic.more.partitions',
+  topics: 'topics.more',
 } as const;
 
 export function more(

@@ -30,7 +30,7 @@ export class Admin {
     return ((await this.clients.call('topics', [])) as Topic[]).map(({ name }) => name);
   }
 
-  /** Those of every broker, with their members. Rejects where a coordinator is missing for some seconds. */
+  /** Those of every broker by their ids, with their members. Rejects where a coordinator is missing for some seconds. */
   async describeGroups(): Promise<Group[]> {
     return (await this.clients.call('groups', [])) as Group[];
   }

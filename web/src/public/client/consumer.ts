@@ -187,7 +187,7 @@ export class Consumer implements AsyncDisposable {
   /** Neither, once it is called off. */
   async #next(signal: AbortSignal): Promise<{ message?: Received; polling?: Promise<Polled | undefined> }> {
     const interval = Number(this.#config['max.poll.interval.ms'] ?? POLL_INTERVAL_MS);
-    if (performance.now() - this.#polledAt > interval * POLL_KEPT_PART) await this.#giveBack(() => true);
+    if (performance.now() - this.#polledAt > interval * POLL_KEPT_PART) await this.#giveBack();
     if (signal.aborted) return {};
     this.#current = this.#unread.shift();
     if (this.#current) this.#servedAt.set(partitionName(this.#current), this.#polledAt);
@@ -222,10 +222,10 @@ export class Consumer implements AsyncDisposable {
   }
 
   /** What is unread was polled before that, and may not be wanted after it. */
-  #change(what: object, isAffected: (of: TopicPartition) => boolean = () => true): Promise<void> {
+  #change(what: object, affected?: TopicPartition[]): Promise<void> {
     return this.#inTurn(async () => {
       await this.#client.ask(what);
-      await this.#giveBack(isAffected);
+      await this.#giveBack(affected);
     });
   }
 
@@ -233,20 +233,26 @@ export class Consumer implements AsyncDisposable {
     return this.#inTurn(() => {
       if (this.#current) this.#unread.unshift(this.#current);
       this.#current = undefined;
-      return this.#giveBack(() => true);
+      return this.#giveBack();
     });
   }
 
-  /** They are read next. */
-  async #giveBack(isOne: (of: TopicPartition) => boolean): Promise<void> {
-    const held = this.#unread.some(isOne) ? await this.#assignment().catch(() => []) : [];
-    for (let first; (first = this.#unread.find(isOne));) {
-      const place = { ...first, offset: first.message.offset, leaderEpoch: first.message.leaderEpoch };
-      this.#unread = this.#unread.filter(unread => !isSame(unread, place));
-      // What is somebody else's by now is read there.
-      if (held.some(of => isSame(of, place) && of.position === place.offset))
-        await this.#client.ask(seeking([place])).catch(() => {});
-    }
+  /** What is unread of these partitions, or of all, is read next. By one seek: the engine looks at every partition for each. */
+  async #giveBack(only?: TopicPartition[]): Promise<void> {
+    const isOne = only ? lookUpIn(only) : () => true;
+    if (!this.#unread.some(isOne)) return;
+    const [held, first] = [await this.#assignment().catch(() => []), this.#firstUnread()];
+    // What is somebody else's by now is read there.
+    const places = held.flatMap(of => {
+      const { offset, leaderEpoch } = first(of)?.message ?? {};
+      return isOne(of) && offset === of.position ? { ...of, offset, leaderEpoch } : [];
+    });
+    this.#unread = this.#unread.filter(unread => !isOne(unread));
+    if (places.length > 0) await this.#client.ask(seeking(places)).catch(() => {});
+  }
+
+  #firstUnread(): (of: TopicPartition) => Received | undefined {
+    return lookUpIn(this.#unread.toReversed());
   }
 
   [Symbol.asyncIterator](): AsyncGenerator<Received, void, undefined> {
@@ -294,7 +300,7 @@ export class Consumer implements AsyncDisposable {
   }
 
   pause(partitions: TopicPartition[]): Promise<void> {
-    return this.#change({ pause: { partitions } }, of => partitions.some(paused => isSame(paused, of)));
+    return this.#change({ pause: { partitions } }, partitions);
   }
 
   async resume(partitions: TopicPartition[]): Promise<void> {
@@ -307,8 +313,9 @@ export class Consumer implements AsyncDisposable {
   }
 
   async #assignment(): Promise<(Assigned & ReadIn)[]> {
-    return ((await this.#client.ask({ assignment: {} })) as Assigned[]).map(of => {
-      const { offset: position, leaderEpoch } = this.#unread.find(unread => isSame(unread, of))?.message ?? {};
+    const [all, first] = [(await this.#client.ask({ assignment: {} })) as Assigned[], this.#firstUnread()];
+    return all.map(of => {
+      const { offset: position, leaderEpoch } = first(of)?.message ?? {};
       // Where the engine has gone back, the log was cut or its topic made anew: what is unread is no place in it.
       if (position === undefined || of.position === null || of.position < position) return of;
       return { ...of, position, leaderEpoch, lag: of.lag === null ? null : of.lag + of.position - position };

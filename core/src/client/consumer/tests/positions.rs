@@ -206,7 +206,6 @@ fn it_waits_for_an_offset_that_a_transaction_is_about_to_commit() {
     stage.append(0, &["a", "b"]);
     stage.refusals.push((Errand::Committed, ErrorCode::UnstableOffsetCommit));
     successor(&mut stage, Position::at(0));
-    assert!(stage.asked.iter().any(|(_, question)| matches!(question, Question::OffsetFetch { is_stable: true, .. })));
     stage.committed.insert(0, PartitionOffset::of(&of(0), Position::at(1)));
     stage.wait(Duration::from_secs(1));
     assert_eq!(stage.values(), ["b"]);

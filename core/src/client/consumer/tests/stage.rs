@@ -234,8 +234,8 @@ impl Stage {
                 Reply::SyncGroup(write_assignment(&assigned))
             }
             Question::Heartbeat { .. } | Question::LeaveGroup { .. } => Reply::Heartbeat,
-            Question::OffsetFetch { partitions: Some(partitions), .. } => {
-                let found = partitions.iter().filter_map(|(_, partition)| self.committed.get(partition).cloned());
+            Question::OffsetFetch { partitions, .. } => {
+                let found = partitions.iter().filter_map(|of| self.committed.get(&of.partition).cloned());
                 Reply::OffsetFetch(found.collect())
             }
             Question::OffsetCommit { offsets, .. } => {

@@ -28,6 +28,7 @@ export const topicsEn = {
   'topics.replicas': 'Replicas',
   'topics.out-of-sync': 'Out of sync',
   'topics.groups': 'Read by groups',
+  'topics.more': 'Show more topics ({shown} of {all})',
   'topics.groups.more': 'and {count} more',
   'create.replicas': 'Replicas',
   'create.configs': 'Configs',

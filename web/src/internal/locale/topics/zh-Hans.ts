@@ -28,6 +28,7 @@ export const topicsZhHans: Record<keyof typeof topicsEn, Message> = {
   'topics.partitions': '分区数',
   'topics.replicas': '副本数',
   'topics.groups': '读取它的消费者组',
+  'topics.more': '显示更多主题（已显示 {shown}，共 {all}）',
   'topics.groups.more': '另有 {count} 个',
   'topics.out-of-sync': '未同步',
   'create.replicas': '副本数',

@@ -8,15 +8,18 @@ import { text } from '../../locale.js';
 import { isUnserved, standstillOf } from '../../quorum.js';
 import type { Refuge } from '../focus.js';
 import { shownText } from '../fragments.js';
+import { more } from '../more.js';
 import { rolling } from '../rolling.js';
 import { Screen } from '../screen.js';
 import { addressOf } from '../screens.js';
 import { CONFIGS, TopicFacts } from './topic-facts.js';
 
 const GROUPS_SHOWN = 3;
+/** At first, and with each wish for more. */
+const TOPICS_SHOWN = 100;
 
 const REFUGE: Refuge = {
-  near: control => control.closest<HTMLElement>('.scroll'),
+  near: control => control.closest('section')?.querySelector<HTMLElement>('.scroll'),
   otherwise: '#screen-title',
   preventScroll: true,
 };
@@ -26,11 +29,18 @@ export class TopicList extends Screen {
   readonly #facts = new TopicFacts(() => this.requestUpdate());
   /** Of which topics and which configs the facts were asked for. Records that come change none of them. */
   #askedFor = '';
+  #rows = TOPICS_SHOWN;
+
+  /** The selected one wherever it stands: who has made a topic is to see it. */
+  get #shown(): Topic[] {
+    return this.session.live.topics.filter(({ name }, at) => at < this.#rows || name === this.session.selected);
+  }
 
   override willUpdate(): void {
     const { cluster, live } = this.session;
-    const names = live.topics.map(({ name }) => name);
-    const askedFor = `${live.topics.map(({ id }) => id).join()} ${live.model.configChanges}`;
+    const shown = this.#shown;
+    const names = shown.map(({ name }) => name);
+    const askedFor = `${shown.map(({ id }) => id).join()} ${live.model.configChanges}`;
     if (!cluster || names.length === 0 || askedFor === this.#askedFor) return;
     this.#askedFor = askedFor;
     void this.#facts.look(cluster, names);
@@ -61,6 +71,7 @@ export class TopicList extends Screen {
   }
 
   #table(topics: readonly Topic[]) {
+    const shown = this.#shown;
     return html`<div class="scroll" tabindex="0" role="group" aria-labelledby="topics-title">
       <table>
         <thead>
@@ -77,14 +88,20 @@ export class TopicList extends Screen {
         </thead>
         <tbody>
           ${rolling(
-            topics,
+            shown,
             ({ id }) => id,
             topic => this.#row(topic),
           )}
         </tbody>
       </table>
     </div>
+    ${more('topics', shown, topics, () => this.#showMore())}
     <p class="quiet-words">${text('topics.offsets.words')}</p>`;
+  }
+
+  #showMore(): void {
+    this.#rows += TOPICS_SHOWN;
+    this.requestUpdate();
   }
 
   #row({ name, partitions }: Topic) {
@@ -114,8 +131,8 @@ export class TopicList extends Screen {
     const groups = this.#facts.readers.get(topic) ?? [];
     if (groups.length === 0) return '–';
     const shown = groups.slice(0, GROUPS_SHOWN).map(id => html`<code>${shownText(id, 40)}</code> `);
-    const more = groups.length - GROUPS_SHOWN;
-    return html`<a href=${addressOf('groups', topic)}>${shown}${more > 0 ? text('topics.groups.more', { count: more }) : nothing}</a>`;
+    const others = groups.length - GROUPS_SHOWN;
+    return html`<a href=${addressOf('groups', topic)}>${shown}${others > 0 ? text('topics.groups.more', { count: others }) : nothing}</a>`;
   }
 }
 
