@@ -72,3 +72,38 @@ fn with_names<'a>(
         ids.range(first..).take_while(move |of| of.topic == topic).map(move |of| (name, of))
     })
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{
+        client::reply::{ClusterMetadata, TopicMetadata},
+        time::Instant,
+    };
+
+    #[test]
+    fn partitions_get_the_name_of_their_own_topic_and_those_of_an_unknown_one_none() {
+        let id = |number| TopicId([number; 16]);
+        let topic = |(name, number): (&str, u8)| TopicMetadata {
+            name: name.to_owned(),
+            id: id(number),
+            error: None,
+            is_internal: false,
+            partitions: vec![],
+        };
+        let mut topics = Topics::default();
+        let told =
+            ClusterMetadata { topics: [("a", 4), ("b", 2), ("unread", 1)].map(topic).into(), ..Default::default() };
+        topics.on_told(Instant::default(), told);
+        let target = |all: &[(u8, PartitionIndex)]| {
+            Target::Ids(
+                all.iter().map(|&(number, partition)| TopicPartition { topic: id(number), partition }).collect(),
+            )
+        };
+        let named = [("a", 0, 4), ("b", 0, 2), ("b", 7, 2)];
+        let named = named.map(|(name, partition, number)| (NamedPartition::new(name, partition), id(number))).into();
+        let (known, more) = (target(&[(2, 0), (2, 7), (4, 0)]), target(&[(2, 0), (2, 7), (3, 1), (4, 0)]));
+        assert_eq!((known.is_unnamed(&topics), more.is_unnamed(&topics)), (false, true));
+        assert_eq!((&known.named(&topics), &more.named(&topics)), (&named, &named));
+    }
+}
