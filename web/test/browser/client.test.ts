@@ -8,8 +8,8 @@ import type { Tab } from './drive/tab.js';
 import { PRELUDE } from './page/prelude.js';
 
 /** A cluster in memory with topic `t` of four partitions, and clients of it. */
-const OPEN = `${PRELUDE}
-  const cluster = await Cluster.start({ storage: 'memory' });
+const opening = (brokers: number) => `${PRELUDE}
+  const cluster = await Cluster.start({ storage: 'memory', brokers: ${brokers} });
   const kafka = new cluster.client.Kafka({ clientId: 'web' });
   const admin = kafka.admin();
   await admin.createTopics({ topics: [{ name: 't', partitions: 4 }] });
@@ -18,6 +18,9 @@ const OPEN = `${PRELUDE}
     while (!is()) await rest(20);
   };
 `;
+const OPEN = opening(3);
+/** One answer has all partitions, in their order, and one coordinator all groups. */
+const OPEN_ALONE = opening(1);
 
 describe.each(BROWSERS)('in %s', (_, startBrowser) => {
   let tab: Tab;
@@ -169,7 +172,7 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
   });
 
   test('what one poll gave of several partitions is given back for those that are paused, and comes once', async () => {
-    const found = await tab.look(`${OPEN}
+    const found = await tab.look(`${OPEN_ALONE}
       const places = [0, 1, 2, 3].map(partition => ({ topic: 't', partition }));
       await producer.send({ topic: 't', messages: [...'abcdefgh'].map((value, at) => ({ value, partition: at >> 1 })) });
       const consumer = kafka.consumer({ config: { 'auto.offset.reset': 'earliest' } });
@@ -188,7 +191,7 @@ describe.each(BROWSERS)('in %s', (_, startBrowser) => {
   });
 
   test('groups of both protocols are described by their ids, also where they are too large for one answer', async () => {
-    const found = await tab.look(`${OPEN}
+    const found = await tab.look(`${OPEN_ALONE}
       await admin.createTopics({ topics: [{ name: 'wide', partitions: 100 }] });
       const metadata = 'm'.repeat(4_000);
       for (let number = 69; number >= 10; number--) {
