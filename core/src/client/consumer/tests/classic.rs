@@ -64,6 +64,19 @@ fn who_leads_says_who_reads_what() {
 }
 
 #[test]
+fn who_leads_goes_on_asking_for_topics_that_only_others_read() {
+    let mut stage = Stage::new(&[("group.id", "g"), ("group.protocol", "classic")]);
+    let other = Subscriber { topics: vec!["t".into()], ..Subscriber::default() }.write();
+    stage.others = vec![JoinedMember { id: "other".to_owned(), instance: None, metadata: other }];
+    stage.assigned = Vec::new();
+    stage.consumer.subscribe(stage.now.monotonic, Subscription::Topics(Vec::new())).unwrap();
+    assert_eq!(stage.poll(), Ok(Polled::Records(Vec::new())));
+    stage.consumer.topics.is_stale = true;
+    let question = Question::Metadata { topics: Some(vec!["t".to_owned()]), create: false };
+    assert_eq!(stage.consumer.next(stage.now), [(Errand::Topics, question)]);
+}
+
+#[test]
 fn an_eager_member_gives_up_all_before_it_joins_again() {
     let mut stage = member(&[], &[0, 1]);
     stage.append(0, &["a"]);
