@@ -85,7 +85,7 @@ pub struct Broker {
     offline: Shared<oneshot::Receiver<Result<StorageErrorKind, Fatal>>>,
 }
 
-/// Told of bytes read of bytes to read.
+/// Told of bytes read of bytes to read, whenever another hundredth is read, and at the end: the page draws each time.
 pub type OnRecovery = Rc<dyn Fn(u64, u64)>;
 
 struct Watch {
@@ -96,6 +96,8 @@ struct Watch {
     /// Its log dir is offline, or it cannot go on at all.
     offline: Option<oneshot::Sender<Result<StorageErrorKind, Fatal>>>,
     on_recovery: OnRecovery,
+    /// Bytes read when it was last told.
+    told: u64,
 }
 
 impl Observer<SharedNode> for Watch {
@@ -113,7 +115,12 @@ impl Observer<SharedNode> for Watch {
 
     fn on_answer(&mut self, answer: NodeAnswer) -> ControlFlow<()> {
         match answer {
-            NodeAnswer::Recovering { done, total } => (self.on_recovery)(done, total),
+            NodeAnswer::Recovering { done, total } => {
+                if done == total || done - self.told >= total / 100 {
+                    self.told = done;
+                    (self.on_recovery)(done, total);
+                }
+            }
             NodeAnswer::Ready => tell(&mut self.ready, Ok(())),
             // The page has it from the trace.
             NodeAnswer::Disconnected(_) => {}
@@ -159,7 +166,7 @@ impl Broker {
             storage: storage.clone(),
             transport: transport.clone(),
             clock: clock.clone(),
-            observer: Watch { opened: Some(opened), ready: Some(ready), offline: Some(offline), on_recovery },
+            observer: Watch { opened: Some(opened), ready: Some(ready), offline: Some(offline), on_recovery, told: 0 },
         };
         let (slices, machine, connections) = (world.slices.clone(), node.clone(), transport.clone());
         let process = held.clone().run(host::run(machine, inbox, host));

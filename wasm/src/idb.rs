@@ -4,16 +4,20 @@
 //! records of at most 60 KiB (beyond 64 KiB Chromium is three times slower) that are never written again; a rename
 //! touches its name alone. Each commit is one transaction, and its `complete` is the only success.
 //!
+//! No length is stored: an opening finds them all (`survey.rs`).
+//!
 //! More than the contract asks: a commit is atomic over all its files.
 
 mod commit;
 mod directory;
 mod event;
 mod filling;
+mod key;
 mod load;
 mod open;
 mod rest;
 mod snapshot;
+mod survey;
 
 use std::{
     cell::{Cell, RefCell},
@@ -28,7 +32,7 @@ use ottla_core::{
     effect::{Entry, FileName, Outcome, StorageError, StorageErrorKind, WriteOp},
     host::Storage,
 };
-use wasm_bindgen::JsValue;
+use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::spawn_local;
 use web_sys::DomException;
 
@@ -227,9 +231,8 @@ fn begin<T: 'static>(
     async move { result.await.unwrap_or_else(|_| Err(open::gone("the work was dropped"))) }
 }
 
-/// What the platform threw or reported, as the core understands it.
-fn storage_error(outcome: Outcome, why: &JsValue) -> StorageError {
-    use wasm_bindgen::JsCast;
+/// What the platform threw or reported, as the core understands it. Nothing has happened by it.
+fn failed(why: JsValue) -> StorageError {
     let (name, detail) = match why.dyn_ref::<DomException>() {
         Some(exception) => (exception.name(), format!("{}: {}", exception.name(), exception.message())),
         None => (String::new(), format!("{why:?}")),
@@ -240,5 +243,5 @@ fn storage_error(outcome: Outcome, why: &JsValue) -> StorageError {
         "InvalidStateError" => StorageErrorKind::Gone,
         _ => StorageErrorKind::Broken,
     };
-    StorageError { outcome, kind, detail }
+    StorageError { outcome: Outcome::Definite, kind, detail }
 }

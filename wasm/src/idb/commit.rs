@@ -6,15 +6,16 @@ use bytes::Bytes;
 use futures::future::{Either, select};
 use js_sys::Uint8Array;
 use ottla_core::effect::{Outcome, StorageError, StorageErrorKind, WriteOp};
-use wasm_bindgen::{JsCast, JsValue};
-use web_sys::{IdbCursorDirection, IdbCursorWithValue, IdbKeyRange, IdbObjectStore, IdbTransaction};
+use wasm_bindgen::JsValue;
+use web_sys::{IdbObjectStore, IdbTransaction};
 
 use super::{
     CHUNK_BYTES_MAX, CHUNKS, Durability, Inner, NAMES,
     directory::Step,
     event::{self, End},
-    load::{chunk_key, range_of},
-    storage_error,
+    failed,
+    key::{Key, range_of},
+    load::{ask_for_last, chunk_at},
 };
 
 /// A transaction that has not ended by then is not waited for: nobody knows what will become of it.
@@ -83,7 +84,6 @@ fn full(missing: u64) -> StorageError {
 }
 
 async fn issue(transaction: &IdbTransaction, steps: &[Step<'_>]) -> Result<(), StorageError> {
-    let failed = |why: JsValue| storage_error(Outcome::Definite, &why);
     let names = transaction.object_store(NAMES).map_err(failed)?;
     let chunks = transaction.object_store(CHUNKS).map_err(failed)?;
     for step in steps {
@@ -105,7 +105,7 @@ async fn issue(transaction: &IdbTransaction, steps: &[Step<'_>]) -> Result<(), S
 /// to JavaScript for each.
 fn write_chunks(chunks: &IdbObjectStore, number: u32, mut at: u64, parts: &[Bytes]) -> Result<(), JsValue> {
     let mut put = |chunk: &[u8]| {
-        chunks.put_with_key(&Uint8Array::from(chunk), &chunk_key(number, at as f64))?;
+        chunks.put_with_key(&Uint8Array::from(chunk), &Key { number, at }.to_js())?;
         at += chunk.len() as u64;
         Ok(())
     };
@@ -124,19 +124,15 @@ fn write_chunks(chunks: &IdbObjectStore, number: u32, mut at: u64, parts: &[Byte
 
 /// Removes the chunks at or after `len`, and shortens the one that lies across it.
 async fn cut(chunks: &IdbObjectStore, number: u32, len: u64) -> Result<(), StorageError> {
-    let failed = |why: JsValue| storage_error(Outcome::Definite, &why);
     chunks.delete(range_of(number, len, None).map_err(failed)?.as_ref()).map_err(failed)?;
     if len == 0 {
         return Ok(());
     }
-    let before: IdbKeyRange = range_of(number, 0, Some(len)).map_err(failed)?;
-    let request = chunks.open_cursor_with_range_and_direction(&before, IdbCursorDirection::Prev).map_err(failed)?;
-    let Ok(cursor) = event::result(&request).await?.dyn_into::<IdbCursorWithValue>() else { return Ok(()) };
-    let key = cursor.key().map_err(failed)?;
-    let at = key.unchecked_ref::<js_sys::Array>().get(1).as_f64().unwrap_or_default() as u64;
-    let chunk: Uint8Array = cursor.value().map_err(failed)?.unchecked_into();
-    if at + u64::from(chunk.length()) > len {
-        chunks.put_with_key(&chunk.slice(0, (len - at) as u32), &key).map_err(failed)?;
+    let last = range_of(number, 0, Some(len)).and_then(|before| ask_for_last(chunks, &before)).map_err(failed)?;
+    if let Some((key, chunk)) = chunk_at(event::result(&last).await?)?
+        && key.at + u64::from(chunk.length()) > len
+    {
+        chunks.put_with_key(&chunk.slice(0, (len - key.at) as u32), &key.to_js()).map_err(failed)?;
     }
     Ok(())
 }

@@ -2,21 +2,16 @@
 
 use std::sync::Arc;
 
+use bytes::Bytes;
 use ottla_core::{
     effect::{Entry, FileName, Outcome, StorageError, StorageErrorKind, WriteOp},
     host::check_name,
     sorted::SortedMap,
 };
-use wasm_bindgen::{JsCast, JsValue};
-use web_sys::{IdbCursorDirection, IdbCursorWithValue, IdbTransaction};
+use wasm_bindgen::JsCast;
+use web_sys::IdbTransaction;
 
-use super::{
-    CHUNKS, NAMES,
-    event::{self, Ahead},
-    filling::UNFINISHED,
-    load::range_of,
-    storage_error,
-};
+use super::{CHUNKS, NAMES, event, failed, filling::UNFINISHED, survey::Survey};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct File {
@@ -28,7 +23,11 @@ pub(super) struct File {
 #[derive(Debug, Default)]
 pub(super) struct Directory {
     files: SortedMap<FileName, File>,
+    /// Bytes of all of them.
+    used: u64,
     next_number: u32,
+    /// As they were found, until the first change: a recovery reads all that it needs before it makes one.
+    survey: Survey,
     /// The database is still being filled, or its filling was broken off (`filling.rs`).
     is_unfinished: bool,
 }
@@ -41,7 +40,7 @@ pub(super) enum Step<'a> {
     Write {
         number: u32,
         at: u64,
-        parts: &'a [bytes::Bytes],
+        parts: &'a [Bytes],
     },
     /// Everything of the file at or after `len` goes.
     Cut {
@@ -56,23 +55,18 @@ pub(super) type Undo = Vec<(FileName, Option<File>)>;
 impl Directory {
     /// As `transaction` sees it, which can be used on afterwards.
     pub(super) async fn read(transaction: &IdbTransaction) -> Result<Self, StorageError> {
-        let failed = |why: JsValue| storage_error(Outcome::Definite, &why);
         let names = transaction.object_store(NAMES).map_err(failed)?;
         let chunks = transaction.object_store(CHUNKS).map_err(failed)?;
         let (keys, numbers) = (names.get_all_keys().map_err(failed)?, names.get_all().map_err(failed)?);
         let keys: js_sys::Array = event::result(&keys).await?.unchecked_into();
         let numbers: js_sys::Array = event::result(&numbers).await?.unchecked_into();
-        let mut directory = Self { is_unfinished: keys.includes(&UNFINISHED.into(), 0), ..Self::default() };
-        let files = keys.iter().zip(numbers.iter()).filter(|(name, _)| *name != *UNFINISHED);
-        let mut last_chunks = Ahead::new(files.map(|(name, number)| {
+        let (is_unfinished, survey) = (keys.includes(&UNFINISHED.into(), 0), Survey::of(&chunks).await?);
+        let mut directory = Self { is_unfinished, survey, ..Self::default() };
+        for (name, number) in keys.iter().zip(numbers.iter()).filter(|(name, _)| *name != *UNFINISHED) {
             let number = number.as_f64().unwrap_or_default() as u32;
-            let range = range_of(number, 0, None)?;
-            Ok(((name, number), chunks.open_cursor_with_range_and_direction(&range, IdbCursorDirection::Prev)?))
-        }));
-        while let Some(((name, number), last)) = last_chunks.next().await? {
-            let len = last.dyn_ref().map_or(Ok(0), end_of_chunk).map_err(failed)?;
             directory.next_number = directory.next_number.max(number + 1);
-            directory.files.insert(name.as_string().unwrap_or_default().into(), File { number, len });
+            let file = File { number, len: directory.survey.len(number) };
+            directory.replace(&name.as_string().unwrap_or_default().into(), Some(file));
         }
         Ok(directory)
     }
@@ -88,11 +82,16 @@ impl Directory {
 
     /// Bytes of all files and documents.
     pub(super) fn used(&self) -> u64 {
-        self.files.values().map(|file| file.len).sum()
+        self.used
     }
 
     pub(super) fn file(&self, name: &str) -> Option<File> {
         self.files.get(name).copied()
+    }
+
+    /// All that a file holds, if that is known without asking the database.
+    pub(super) fn bytes(&self, file: File) -> Option<Bytes> {
+        self.survey.bytes(file.number)
     }
 
     pub(super) fn list(&self, prefix: &str) -> Vec<Entry> {
@@ -105,6 +104,7 @@ impl Directory {
 
     /// Makes the changes of `ops` here and gives those to the stores. A commit that cannot be leaves all as it was.
     pub(super) fn plan<'a>(&mut self, ops: &'a [WriteOp]) -> Result<(Vec<Step<'a>>, Undo), StorageError> {
+        self.survey = Survey::default();
         let (mut steps, mut undo) = (Vec::new(), Undo::new());
         for op in ops {
             if let Err(why) = self.plan_op(op, &mut steps, &mut undo) {
@@ -117,10 +117,7 @@ impl Directory {
 
     pub(super) fn undo(&mut self, undo: Undo) {
         for (name, file) in undo.into_iter().rev() {
-            match file {
-                Some(file) => self.files.insert(name, file),
-                None => self.files.remove(&name),
-            };
+            self.replace(&name, file);
         }
     }
 
@@ -194,17 +191,17 @@ impl Directory {
     }
 
     fn set(&mut self, name: &FileName, file: Option<File>, undo: &mut Undo) {
+        undo.push((Arc::clone(name), self.replace(name, file)));
+    }
+
+    fn replace(&mut self, name: &FileName, file: Option<File>) -> Option<File> {
         let before = match file {
             Some(file) => self.files.insert(Arc::clone(name), file),
             None => self.files.remove(name),
         };
-        undo.push((Arc::clone(name), before));
+        self.used = self.used - before.map_or(0, |file| file.len) + file.map_or(0, |file| file.len);
+        before
     }
-}
-
-fn end_of_chunk(cursor: &IdbCursorWithValue) -> Result<u64, JsValue> {
-    let at = cursor.key()?.unchecked_into::<js_sys::Array>().get(1).as_f64().unwrap_or_default() as u64;
-    Ok(at + u64::from(cursor.value()?.unchecked_into::<js_sys::Uint8Array>().length()))
 }
 
 fn refused(kind: StorageErrorKind, detail: String) -> StorageError {

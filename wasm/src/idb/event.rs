@@ -10,7 +10,7 @@ use ottla_core::effect::{Outcome, StorageError, StorageErrorKind};
 use wasm_bindgen::{JsCast, JsValue, prelude::Closure};
 use web_sys::{Event, EventTarget, IdbRequest, IdbTransaction};
 
-use super::storage_error;
+use super::failed;
 
 /// Requests that are made before the first of them is answered.
 const AHEAD: usize = 32;
@@ -61,12 +61,13 @@ impl Drop for First {
 /// What a request of a transaction gives.
 pub(super) async fn result(request: &IdbRequest) -> Result<JsValue, StorageError> {
     match First::of(request, &["success", "error"]).happened().await.as_str() {
-        "success" => request.result().map_err(|why| storage_error(Outcome::Definite, &why)),
-        _ => {
-            let why = request.error().ok().flatten().map_or(JsValue::NULL, JsValue::from);
-            Err(storage_error(Outcome::Definite, &why))
-        }
+        "success" => request.result().map_err(failed),
+        _ => Err(error_of(request)),
     }
+}
+
+pub(super) fn error_of(request: &IdbRequest) -> StorageError {
+    failed(request.error().ok().flatten().map_or(JsValue::NULL, JsValue::from))
 }
 
 /// Many requests of one transaction, each with what it is for. The way to the database and back takes longer than most answers, so
@@ -84,7 +85,7 @@ impl<T, Requests: Iterator<Item = Result<(T, IdbRequest), JsValue>>> Ahead<T, Re
     /// Nothing else may be waited for between two calls.
     pub(super) async fn next(&mut self) -> Result<Option<(T, JsValue)>, StorageError> {
         for request in self.requests.by_ref().take(AHEAD - self.made.len()) {
-            self.made.push_back(request.map_err(|why| storage_error(Outcome::Definite, &why))?);
+            self.made.push_back(request.map_err(failed)?);
         }
         let Some((purpose, request)) = self.made.pop_front() else { return Ok(None) };
         Ok(Some((purpose, result(&request).await?)))
@@ -107,7 +108,7 @@ impl End {
         match self.first.happened().await.as_str() {
             "complete" => Ok(()),
             _ => match self.transaction.error() {
-                Some(why) => Err(storage_error(Outcome::Definite, &why)),
+                Some(why) => Err(failed(why.into())),
                 None => Err(StorageError {
                     outcome: Outcome::Definite,
                     kind: StorageErrorKind::Aborted,

@@ -4,7 +4,7 @@
 use ottla_core::effect::{Outcome, StorageError, StorageErrorKind};
 use wasm_bindgen::JsValue;
 
-use super::{Durability, IdbStorage, NAMES, event::End, storage_error};
+use super::{Durability, IdbStorage, NAMES, event::End, failed};
 
 /// In the store of names, where no file can have this one.
 pub(super) const UNFINISHED: &str = ".unfinished";
@@ -34,7 +34,6 @@ impl IdbStorage {
     }
 
     async fn mark(&self, is_unfinished: bool) -> Result<(), StorageError> {
-        let failed = |why: JsValue| storage_error(Outcome::Definite, &why);
         let transaction = self.0.database().write(Durability::Strict)?;
         let end = End::of(&transaction);
         let names = transaction.object_store(NAMES).map_err(failed)?;

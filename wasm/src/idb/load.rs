@@ -3,10 +3,13 @@
 use bytes::Bytes;
 use js_sys::{Array, Uint8Array};
 use ottla_core::effect::{Outcome, StorageError, StorageErrorKind};
-use wasm_bindgen::{JsCast, JsValue, prelude::wasm_bindgen};
-use web_sys::{IdbCursor, IdbCursorDirection, IdbKeyRange, IdbObjectStore};
+use wasm_bindgen::{JsCast, JsValue};
+use web_sys::{IdbCursor, IdbCursorDirection, IdbCursorWithValue, IdbKeyRange, IdbObjectStore, IdbRequest};
 
-use super::{CHUNKS, Inner, event, storage_error};
+use super::{
+    CHUNKS, Inner, event, failed,
+    key::{Key, range_of},
+};
 
 /// Of one load. Documents and indexes are asked for whole, and an imported one is as long as its author liked (P3).
 const BYTES_MAX: u64 = 512 * 1024 * 1024;
@@ -22,11 +25,13 @@ impl Inner {
         if at >= end {
             return Ok(Bytes::new());
         }
+        if let Some(bytes) = self.directory.borrow().bytes(file) {
+            return Ok(bytes.slice(at as usize..end as usize));
+        }
         if end - at > BYTES_MAX {
             let detail = format!("{name}: {} bytes are too many to read at once", end - at);
             return Err(StorageError { outcome: Outcome::Definite, kind: StorageErrorKind::Broken, detail });
         }
-        let failed = |why: JsValue| storage_error(Outcome::Definite, &why);
         let chunks = self.database().read()?.object_store(CHUNKS).map_err(failed)?;
         let start = chunk_with(&chunks, file.number, at).await?.ok_or_else(|| lost(name, at))?;
         let range = range_of(file.number, start, Some(end)).map_err(failed)?;
@@ -39,7 +44,7 @@ impl Inner {
         let mut bytes = Vec::with_capacity((end - at) as usize);
         let mut place = start;
         for (chunk, index) in loaded.iter().zip(0..) {
-            if keys.as_ref().is_some_and(|keys| place_of(&keys.get(index)) != Some(place)) {
+            if keys.as_ref().is_some_and(|keys| Key::of(&keys.get(index)).at != place) {
                 return Err(lost(name, place));
             }
             let chunk: Uint8Array = chunk.unchecked_into();
@@ -64,34 +69,22 @@ async fn chunk_with(chunks: &IdbObjectStore, number: u32, at: u64) -> Result<Opt
     }
     let last = |up_to: IdbKeyRange| chunks.open_key_cursor_with_range_and_direction(&up_to, IdbCursorDirection::Prev);
     let request = range_of(number, 0, Some(at + 1)).and_then(last);
-    let found = event::result(&request.map_err(|why| storage_error(Outcome::Definite, &why))?).await?;
-    Ok(found.dyn_ref::<IdbCursor>().and_then(|cursor| place_of(&cursor.key().ok()?)))
+    let found = event::result(&request.map_err(failed)?).await?;
+    Ok(found.dyn_ref::<IdbCursor>().and_then(|cursor| Some(Key::of(&cursor.key().ok()?).at)))
+}
+
+/// For the last chunk of a range. `chunk_at` reads the answer.
+pub(super) fn ask_for_last(chunks: &IdbObjectStore, range: &IdbKeyRange) -> Result<IdbRequest, JsValue> {
+    chunks.open_cursor_with_range_and_direction(range, IdbCursorDirection::Prev)
+}
+
+pub(super) fn chunk_at(cursor: JsValue) -> Result<Option<(Key, Uint8Array)>, StorageError> {
+    let Ok(cursor) = cursor.dyn_into::<IdbCursorWithValue>() else { return Ok(None) };
+    Ok(Some((Key::of(&cursor.key().map_err(failed)?), cursor.value().map_err(failed)?.unchecked_into())))
 }
 
 /// A chunk that the directory knows of is not there: the database was changed by someone else.
 pub(super) fn lost(name: &str, at: u64) -> StorageError {
     let detail = format!("{name}: bytes from {at} on are missing from the database");
     StorageError { outcome: Outcome::Definite, kind: StorageErrorKind::Broken, detail }
-}
-
-#[wasm_bindgen]
-extern "C" {
-    /// In one call, where `Array::of2` takes three.
-    #[wasm_bindgen(js_namespace = Array, js_name = of)]
-    pub(super) fn chunk_key(number: u32, at: f64) -> JsValue;
-}
-
-fn place_of(key: &JsValue) -> Option<u64> {
-    Some(key.dyn_ref::<Array>()?.get(1).as_f64()? as u64)
-}
-
-/// Chunks of a file that begin at or after `from`, and before `below` if that is given.
-pub(super) fn range_of(number: u32, from: u64, below: Option<u64>) -> Result<IdbKeyRange, JsValue> {
-    let end = below.map_or(f64::INFINITY, |below| below as f64);
-    IdbKeyRange::bound_with_lower_open_and_upper_open(
-        &chunk_key(number, from as f64),
-        &chunk_key(number, end),
-        false,
-        true,
-    )
 }

@@ -10,7 +10,11 @@ use wasm_bindgen::{
 };
 use web_sys::{Event, IdbDatabase, IdbFactory, IdbOpenDbRequest, IdbTransaction};
 
-use super::{CHUNKS, Durability, NAMES, event::First, storage_error};
+use super::{
+    CHUNKS, Durability, NAMES,
+    event::{self, First},
+    failed,
+};
 use crate::clock::patience;
 
 /// Of what the stores hold. A database of a later version is refused in words. Who raises it must have `open` look at
@@ -49,7 +53,6 @@ pub(super) struct Database {
 impl Database {
     /// Without `may_create` a database that is not there is `Missing`.
     pub(super) async fn open(name: &str, may_create: bool) -> Result<Self, StorageError> {
-        let failed = |why: JsValue| storage_error(Outcome::Definite, &why);
         let request = factory()?.open_with_u32(name, FORMAT_VERSION).map_err(failed)?;
         // A browser aborts for reasons of its own too, and who takes a database for missing may remove what belongs to it.
         let is_missing = Rc::new(Cell::new(false));
@@ -95,7 +98,7 @@ impl Database {
     }
 
     pub(super) async fn delete(name: &str) -> Result<(), StorageError> {
-        let request = factory()?.delete_database(name).map_err(|why| storage_error(Outcome::Definite, &why))?;
+        let request = factory()?.delete_database(name).map_err(failed)?;
         ended(&request).await.map(|_| ())
     }
 
@@ -147,7 +150,7 @@ impl Database {
         let stores = js_sys::Array::of2(&NAMES.into(), &CHUNKS.into());
         self.database.unchecked_ref::<WithOptions>().transaction(&stores, mode, options).map_err(|why| {
             self.close();
-            gone(&storage_error(Outcome::Unknown, &why).detail)
+            gone(&failed(why).detail)
         })
     }
 }
@@ -176,13 +179,8 @@ async fn ended(request: &IdbOpenDbRequest) -> Result<JsValue, StorageError> {
     });
     let silence = pin!(patience(PATIENCE));
     match select(settled, select(blocked, silence)).await {
-        Either::Left((event, _)) if event == "success" => {
-            request.result().map_err(|why| storage_error(Outcome::Definite, &why))
-        }
-        Either::Left(_) => {
-            let why = request.error().ok().flatten().map_or(JsValue::NULL, JsValue::from);
-            Err(storage_error(Outcome::Definite, &why))
-        }
+        Either::Left((event, _)) if event == "success" => request.result().map_err(failed),
+        Either::Left(_) => Err(event::error_of(request)),
         // The platform goes on waiting for the other tab, so that it may still be done later.
         Either::Right(_) => Err(StorageError {
             outcome: Outcome::Unknown,

@@ -2,14 +2,15 @@
 
 use js_sys::{Array, Uint8Array};
 use ottla_core::effect::{Outcome, StorageError, StorageErrorKind};
-use wasm_bindgen::{JsCast, JsValue};
+use wasm_bindgen::JsCast;
 
 use super::{
     CHUNKS, IdbStorage,
-    directory::Directory,
+    directory::{Directory, File},
     event::Ahead,
-    load::{lost, range_of},
-    storage_error,
+    failed,
+    key::range_of,
+    load::lost,
 };
 
 /// One request reads the chunks that begin within so many bytes of a file.
@@ -33,7 +34,6 @@ impl IdbStorage {
     /// # Errors
     /// The platform's, and `each`'s own, which ends the snapshot.
     pub async fn snapshot(&self, mut each: impl FnMut(Piece) -> Result<(), StorageError>) -> Result<(), StorageError> {
-        let failed = |why: JsValue| storage_error(Outcome::Definite, &why);
         let last = self.0.last.borrow().clone();
         let _ = last.await;
         let transaction = self.0.database().read()?;
@@ -43,27 +43,34 @@ impl IdbStorage {
             return Err(StorageError { outcome: Outcome::Definite, kind: StorageErrorKind::Missing, detail });
         }
         let chunks = transaction.object_store(CHUNKS).map_err(failed)?;
-        let steps = (directory.files())
-            .flat_map(|(name, file)| (0..=file.len / STEP_BYTES).map(move |step| (name, file, step * STEP_BYTES)));
-        let mut steps = Ahead::new(steps.map(|(name, file, from)| {
-            let range = range_of(file.number, from, Some(from + STEP_BYTES))?;
-            Ok(((name, file.len, from), chunks.get_all_with_key(&range)?))
-        }));
-        let mut at = 0;
-        while let Some(((name, len, from), found)) = steps.next().await? {
-            if from == 0 {
-                each(Piece::File { name: name.to_string(), len })?;
-                at = 0;
+        let asked = directory.files().filter(|(_, file)| directory.bytes(**file).is_none());
+        let ranges =
+            asked.flat_map(|(_, file)| steps(file).map(|from| range_of(file.number, from, Some(from + STEP_BYTES))));
+        let mut answers = Ahead::new(ranges.map(|range| Ok(((), chunks.get_all_with_key(&range?.into())?))));
+        for (name, file) in directory.files() {
+            each(Piece::File { name: name.to_string(), len: file.len })?;
+            if let Some(bytes) = directory.bytes(*file) {
+                each(Piece::Bytes(Uint8Array::from(&bytes[..])))?;
+                continue;
             }
-            for chunk in found.unchecked_into::<Array>() {
-                let chunk: Uint8Array = chunk.unchecked_into();
-                at += u64::from(chunk.length());
-                each(Piece::Bytes(chunk))?;
-            }
-            if !(len.min(from + STEP_BYTES)..=len).contains(&at) {
-                return Err(lost(name, from));
+            let mut at = 0;
+            for from in steps(file) {
+                let ((), found) = answers.next().await?.ok_or_else(|| lost(name, from))?;
+                for chunk in found.unchecked_into::<Array>() {
+                    let chunk: Uint8Array = chunk.unchecked_into();
+                    at += u64::from(chunk.length());
+                    each(Piece::Bytes(chunk))?;
+                }
+                if !(file.len.min(from + STEP_BYTES)..=file.len).contains(&at) {
+                    return Err(lost(name, from));
+                }
             }
         }
         Ok(())
     }
+}
+
+/// Where each request for a file begins.
+fn steps(file: &File) -> impl Iterator<Item = u64> {
+    (0..file.len.div_ceil(STEP_BYTES)).map(|step| step * STEP_BYTES)
 }

@@ -36,6 +36,22 @@ async fn what_was_produced_is_read_again_after_a_stop_and_after_a_kill() {
 }
 
 #[wasm_bindgen_test]
+async fn a_recovery_of_many_files_tells_its_progress_by_hundredths() {
+    let options = StartOptions { brokers: Some(1), ..fresh("hundredths").await };
+    let cluster = start(&options).await;
+    create_topic(&cluster, "t", 120).await;
+    for partition in 0..120 {
+        produce(&cluster, "t", partition, &["one"]).await;
+    }
+    cluster.kill();
+    let heard = listener();
+    Cluster::start(options, heard.clone()).await.expect("a cluster").kill();
+    let told = heard.progress.take();
+    assert!((50..150).contains(&told.len()), "{}", told.len());
+    assert!(told.last().is_some_and(|(done, total)| done == total), "{told:?}");
+}
+
+#[wasm_bindgen_test]
 async fn the_broker_tells_what_it_did() {
     let cluster = start(&StartOptions { storage: StorageKind::Memory, ..StartOptions::default() }).await;
     create_topic(&cluster, "t", 1).await;

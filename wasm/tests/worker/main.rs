@@ -8,9 +8,9 @@ mod cluster;
 mod digest;
 mod failures;
 mod lock;
+mod reading;
 mod room;
 mod slice;
-mod snapshot;
 mod storage;
 mod together;
 

@@ -20,6 +20,8 @@ const FILES_MAX = 200_000;
 const PART_BYTES = 8 * 1024 * 1024;
 
 type Progress = (done: number, total: number) => void;
+/** So many more bytes are done. */
+type Count = (bytes: number) => void;
 
 /** The sum, in 32 bits, of each file's CRC-32C over its path and its bytes: the same in whatever order they are packed. */
 class Checksum {
@@ -53,18 +55,16 @@ class Files {
     this.checksum.file(name);
   }
 
-  /** Whether a part was made of them. */
-  bytes(bytes: Uint8Array<ArrayBuffer>): boolean {
+  bytes(bytes: Uint8Array<ArrayBuffer>): void {
     this.checksum.bytes(bytes);
     this.#held.push(bytes);
     this.#heldBytes += bytes.length;
-    if (this.#heldBytes < PART_BYTES) return false;
+    if (this.#heldBytes < PART_BYTES) return;
     this.#parts.push(new Blob(this.#held));
     [this.#held, this.#heldBytes] = [[], 0];
-    return true;
   }
 
-  async addTo(tar: TarPackController): Promise<void> {
+  async addTo(tar: TarPackController, count: Count): Promise<void> {
     const reader = new Blob([...this.#parts, ...this.#held]).stream().getReader();
     let read = new Uint8Array();
     for (const { name, size } of this.#listed) {
@@ -74,6 +74,7 @@ class Files {
         const own = read.subarray(0, left);
         [read, left] = [read.subarray(own.length), left - own.length];
         await body.write(own);
+        count(own.length);
       }
       await body.close();
     }
@@ -81,30 +82,43 @@ class Files {
 }
 
 export async function exportCluster(cluster: NativeCluster, onProgress: Progress): Promise<Blob> {
-  const total = (await cluster.status()).storedBytes;
+  // Many short files take longer to pack than to read.
+  const total = 2 * (await cluster.status()).storedBytes;
+  const count = inPercentages(total, onProgress);
   const { clusterId, build, brokers } = cluster.about();
   const dirs = Array.from({ length: brokers }, () => new Files());
-  let done = 0;
   await cluster.export({
     file: (broker, name, size) => dirs[broker - 1]!.file(`broker-${broker}/${name}`, size),
     bytes(broker, bytes) {
-      done += bytes.length;
-      if (dirs[broker - 1]!.bytes(bytes)) onProgress(Math.min(done, total), total);
+      dirs[broker - 1]!.bytes(bytes);
+      count(bytes.length);
     },
   });
-  onProgress(total, total);
   const checksum = dirs.reduce((sum, dir) => (sum + dir.checksum.value) >>> 0, 0);
   const text = new TextEncoder().encode(JSON.stringify({ format: FORMAT, clusterId, build, brokers, checksum }));
   const about = new Files();
   about.file(ABOUT, text.length);
   about.bytes(text);
-  return pack([about, ...dirs]);
+  const packed = await pack([about, ...dirs], count);
+  onProgress(total, total);
+  return packed;
 }
 
-async function pack(all: Files[]): Promise<Blob> {
+/** Tells of each percentage once, short of the last: a cluster that runs may have grown since its `total` was taken. */
+function inPercentages(total: number, onProgress: Progress): Count {
+  let [done, told] = [0, 0];
+  return bytes => {
+    done += bytes;
+    const percent = Math.floor((100 * done) / total);
+    if (percent > told && done < total) onProgress(done, total);
+    told = percent;
+  };
+}
+
+async function pack(all: Files[], count: Count): Promise<Blob> {
   const { readable, controller } = createTarPacker();
   const packed = new Response(readable).blob();
-  for (const files of all) await files.addTo(controller);
+  for (const files of all) await files.addTo(controller, count);
   controller.finalize();
   return new Blob([await packed], { type: 'application/x-tar' });
 }

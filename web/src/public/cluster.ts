@@ -248,7 +248,10 @@ export class Cluster implements AsyncDisposable {
     return new RawConnection(this.#engine, (await this.#engine.call('connect', [broker])) as number);
   }
 
-  /** A tar of each broker's log dir, laid out as Kafka's, behind an `ottla.json` that says what it is. */
+  /**
+   * A tar of each broker's log dir, laid out as Kafka's, behind an `ottla.json` that says what it is. `onProgress` counts each
+   * byte twice: when it is read, and when it is packed.
+   */
   async export(onProgress?: (done: number, total: number) => void): Promise<Blob> {
     return (await this.#engine.call('export', [], { onProgress })) as Blob;
   }

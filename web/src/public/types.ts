@@ -32,7 +32,10 @@ export interface ClusterOptions {
    */
   config?: Record<string, string>;
   wasm?: URL | string | WebAssembly.Module | BufferSource;
-  /** Progress of opening, in bytes scanned. An import tells 0 of 0 first, once all of its file is stored. */
+  /**
+   * Progress of opening, in bytes scanned, up to about a hundred times for each broker. An import tells 0 of 0 first, once all of
+   * its file is stored.
+   */
   onRecovery?: (done: number, total: number) => void;
   signal?: AbortSignal;
 }

@@ -200,9 +200,12 @@ test.for([
 
 test.for([1, 3])('calls to %i brokers', brokers => inNewBrowser(tab => calls(tab, brokers)));
 
-test('many partitions', async () => {
+test.for([100, 1000])('%i partitions', async partitions => {
   const took = await inNewBrowser(tab =>
-    tab.look<Record<string, number>>('return bench.manyPartitions(bench.Cluster, 100);'),
+    tab.look<Record<string, number>>('return bench.manyPartitions(bench.Cluster, of);', partitions),
   );
-  row('100 partitions on 3 brokers', ...Object.entries(took).map(([what, ms]) => `${ms.toFixed(0)} ms to ${what}`));
+  row(
+    `${partitions} partitions on 3 brokers`,
+    ...Object.entries(took).map(([what, ms]) => `${ms.toFixed(0)} ms to ${what}`),
+  );
 });

@@ -27,11 +27,14 @@ extern "C" {
 #[derive(Default)]
 pub struct Heard {
     pub gone: RefCell<Vec<String>>,
+    /// Bytes done, of how many.
+    pub progress: RefCell<Vec<(u64, u64)>>,
 }
 
 impl Listener for Heard {
     fn on_recovery(&self, done: u64, total: u64) {
         assert!(done <= total);
+        self.progress.borrow_mut().push((done, total));
     }
 
     fn on_gone(&self, why: &str) {
