@@ -11,7 +11,7 @@ extern "C" {
     fn pair(number: u32, at: f64) -> JsValue;
 }
 
-#[derive(Clone, Copy, Debug, Default)]
+#[derive(Clone, Copy, Debug)]
 pub(super) struct Key {
     pub number: u32,
     pub at: u64,
