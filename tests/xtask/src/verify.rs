@@ -8,6 +8,7 @@ mod licences;
 pub mod log;
 mod suites;
 mod summary;
+mod turn;
 mod worlds;
 
 use std::{collections::BTreeSet, process::ExitCode, time::Instant};
@@ -15,10 +16,11 @@ use std::{collections::BTreeSet, process::ExitCode, time::Instant};
 use clap::Args;
 
 use crate::{
-    run::group,
+    run::{self, group},
     tools::{self, Toolbox},
 };
 use suites::Lane;
+use turn::Turn;
 
 #[derive(Debug, Args)]
 pub struct Options {
@@ -28,6 +30,9 @@ pub struct Options {
     /// All of it, however long it takes
     #[arg(long)]
     full: bool,
+    /// The page's tests in browsers and the long ones with Apache Kafka take turns: 1 to 4, or "all" [default: by the commit]
+    #[arg(long, conflicts_with_all = ["fast", "full"])]
+    turn: Option<Turn>,
     /// Only suites whose name has one of these words, and those that they run on
     suites: Vec<String>,
 }
@@ -51,6 +56,25 @@ impl Effort {
     }
 }
 
+/// What the suites of one run go by.
+#[derive(Debug)]
+struct Context {
+    toolbox: Toolbox,
+    effort: Effort,
+    turn: Turn,
+    /// The number of the commit's first digits: other seeds with each commit, the same for everybody who has it.
+    commit: u32,
+    must_all_be_there: bool,
+}
+
+/// Where there is no commit to go by.
+const NO_COMMIT: u32 = 1_000;
+
+/// Of a commit's first digits: enough for no two to be near each other, few enough to be typed again.
+fn number_of(commit: &str) -> Option<u32> {
+    u32::from_str_radix(commit.get(..8)?, 16).ok()
+}
+
 pub fn verify(options: &Options) -> ExitCode {
     let effort = match (options.fast, options.full) {
         (true, _) => Effort::Fast,
@@ -66,10 +90,13 @@ pub fn verify(options: &Options) -> ExitCode {
     let start = Instant::now();
     let wanted: BTreeSet<_> = chosen.iter().flat_map(|suite| suite.needs.iter().copied()).collect();
     let (cargo, web): (Vec<_>, Vec<_>) = chosen.iter().partition(|suite| suite.lane == Lane::Cargo);
-    let toolbox = Toolbox::default();
-    let context = lane::Context { toolbox: &toolbox, effort, must_all_be_there: tools::must_all_be_there() };
+    let head = run::output(&mut run::command("git", &["rev-parse", "HEAD"]));
+    let commit = head.as_deref().and_then(number_of).unwrap_or(NO_COMMIT);
+    let turn = options.turn.unwrap_or(if effort == Effort::Plain { Turn::of(commit) } else { Turn::All });
+    let context =
+        Context { toolbox: Toolbox::default(), effort, turn, commit, must_all_be_there: tools::must_all_be_there() };
     let mut ended = std::thread::scope(|scope| {
-        scope.spawn(|| toolbox.get(&wanted));
+        scope.spawn(|| context.toolbox.get(&wanted));
         let other = scope.spawn(|| lane::run(&context, web));
         let mut ended = lane::run(&context, cargo);
         ended.extend(other.join().expect("a lane has no panic of its own"));
@@ -77,4 +104,16 @@ pub fn verify(options: &Options) -> ExitCode {
     });
     ended.sort_by_key(|ended| chosen.iter().position(|suite| suite.name == ended.name));
     summary::summarise(&ended, effort.name(), start.elapsed())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn each_commit_has_its_own_number() {
+        assert_eq!(number_of("0000000f5d11b738ec4d35c94a23d33f38e8adc3\n"), Some(15));
+        assert_eq!(number_of("fatal: not a git repository"), None);
+        assert_eq!(number_of(""), None);
+    }
 }

@@ -2,17 +2,13 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
 import { IS_PLAIN } from './drive/effort.js';
+import { inTurn, SMOKE, WITH_FIREFOX } from './drive/turns.js';
 
 const HERE = new URL('.', import.meta.url);
 const ENDING = '.test.ts';
 const ALL = readdirSync(HERE)
   .filter(file => file.endsWith(ENDING))
   .map(file => file.slice(0, -ENDING.length));
-
-/** They need Firefox, or both browsers, which the run for Firefox has. */
-const WITH_FIREFOX = ['firefox-quota', 'share-link'];
-/** What Firefox does in its own way (storage, Workers, the keyboard, the security policy), and a visit from end to end. */
-const SMOKE = ['code', 'durability', 'journey', 'rare', 'refusals', 'storage'];
 
 /** The others name Chromium, or need no browser. */
 const isForEach = (name: string) => readFileSync(new URL(name + ENDING, HERE), 'utf8').includes('.each(BROWSERS)');
@@ -27,7 +23,9 @@ function chosen(browser: string | undefined): string[] {
 export default defineConfig({
   root: fileURLToPath(new URL('../..', HERE)),
   test: {
-    include: chosen(process.env['OTTLA_BROWSER']).map(name => `test/browser/${name}${ENDING}`),
+    include: inTurn(chosen(process.env['OTTLA_BROWSER']), process.env['OTTLA_TURN']).map(
+      name => `test/browser/${name}${ENDING}`,
+    ),
     globalSetup: ['test/browser/drive/built.ts'],
     environment: 'node',
     maxWorkers: 2,

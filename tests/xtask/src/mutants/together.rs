@@ -48,7 +48,8 @@ fn broken_in(
 
 fn first_error(tree: &Tree) -> Result<Option<String>, String> {
     let mut command = run::cargo(&["check", "--package", "ottla-core", "--message-format", "short"]);
-    command.current_dir(tree.path()).env("CARGO_TARGET_DIR", tree.target());
+    // Also where nothing else is built twice: a later round takes a third of the time.
+    command.current_dir(tree.path()).env("CARGO_TARGET_DIR", tree.target()).env("CARGO_INCREMENTAL", "1");
     let output = command.stdin(Stdio::null()).output().map_err(|why| run::does_not_start(&command, &why))?;
     let told = String::from_utf8_lossy(&output.stderr);
     let error = told.lines().find(|line| line.starts_with("error") || line.contains(": error"));

@@ -3,27 +3,22 @@
 use std::{process::Command, time::Instant};
 
 use super::{
-    Effort,
+    Context,
     log::{Log, PRINTED_LINES},
     suites::{Suite, Work},
     summary::{Ended, Verdict},
+    turn::Turn,
 };
 use crate::{
     run::{self, group},
-    tools::{Toolbox, path},
+    tools::path,
 };
 
-#[derive(Debug)]
-pub struct Context<'a> {
-    pub toolbox: &'a Toolbox,
-    pub effort: Effort,
-    pub must_all_be_there: bool,
-}
-
-pub fn run(context: &Context<'_>, mut waiting: Vec<&Suite>) -> Vec<Ended> {
+pub fn run(context: &Context, mut waiting: Vec<&Suite>) -> Vec<Ended> {
     let mut ended: Vec<Ended> = Vec::new();
     while !waiting.is_empty() {
         let suite = waiting.remove(next(&waiting, |suite| context.toolbox.is_settled(suite.needs)));
+        let turn = if suite.takes_turns { context.turn } else { Turn::All };
         let start = Instant::now();
         let verdict = match left_out(context, suite, &ended) {
             Some(verdict) => verdict,
@@ -38,7 +33,7 @@ pub fn run(context: &Context<'_>, mut waiting: Vec<&Suite>) -> Vec<Ended> {
             Verdict::Failed(why) => println!("── {} FAILED: {why}", suite.name),
             Verdict::LeftOut(why) => println!("── {} is LEFT OUT: {why}", suite.name),
         }
-        ended.push(Ended { name: suite.name, verdict, took });
+        ended.push(Ended { name: suite.name, verdict, took, turn });
     }
     ended
 }
@@ -50,7 +45,7 @@ fn next(waiting: &[&Suite], has_its_tools: impl Fn(&Suite) -> bool) -> usize {
 }
 
 /// Why it cannot run, if so.
-fn left_out(context: &Context<'_>, suite: &Suite, ended: &[Ended]) -> Option<Verdict> {
+fn left_out(context: &Context, suite: &Suite, ended: &[Ended]) -> Option<Verdict> {
     if !context.toolbox.is_settled(suite.needs) {
         println!("── {} waits for its tools", suite.name);
     }
@@ -67,7 +62,7 @@ fn without(missing: String, must_all_be_there: bool) -> Verdict {
 }
 
 /// Runs it, says now and then that it runs, and prints what a failing one said.
-fn in_the_open(context: &Context<'_>, suite: &Suite) -> Verdict {
+fn in_the_open(context: &Context, suite: &Suite) -> Verdict {
     let log = match Log::create(suite.name) {
         Ok(log) => log,
         Err(why) => return Verdict::Failed(why),
@@ -77,11 +72,11 @@ fn in_the_open(context: &Context<'_>, suite: &Suite) -> Verdict {
     Verdict::Failed(why)
 }
 
-fn work(context: &Context<'_>, suite: &Suite, log: &Log) -> Result<(), String> {
+fn work(context: &Context, suite: &Suite, log: &Log) -> Result<(), String> {
     match suite.work {
         Work::Here(look) => look().inspect_err(|why| log.say(why)),
         Work::Programs(programs) => {
-            for mut command in programs(context.toolbox, context.effort)? {
+            for mut command in programs(context)? {
                 command.env("PATH", path::with_ours()).env("OTTLA_VERIFY", context.effort.name());
                 command.envs(context.toolbox.environment());
                 one(&mut command, log)?;
@@ -107,7 +102,14 @@ mod tests {
     use std::{assert_matches, time::Duration};
 
     use super::*;
-    use crate::{tools::Tool, verify::suites};
+    use crate::{
+        tools::{Tool, Toolbox},
+        verify::{Effort, suites},
+    };
+
+    fn context(must_all_be_there: bool) -> Context {
+        Context { toolbox: Toolbox::default(), effort: Effort::Full, turn: Turn::All, commit: 0, must_all_be_there }
+    }
 
     fn named<'a>(suites: &'a [Suite], name: &str) -> &'a Suite {
         suites.iter().find(|suite| suite.name == name).unwrap()
@@ -138,20 +140,18 @@ mod tests {
 
     #[test]
     fn packages_that_do_not_install_fail_everybody() {
-        let toolbox = Toolbox::default();
-        let context = Context { toolbox: &toolbox, effort: Effort::Fast, must_all_be_there: false };
-        toolbox.settle(Tool::NodePackages, Err("a broken lock".to_owned()));
+        let context = context(false);
+        context.toolbox.settle(Tool::NodePackages, Err("a broken lock".to_owned()));
         let verdict = left_out(&context, named(&suites::all(Effort::Fast), "web unit"), &[]);
         assert_eq!(verdict, Some(Verdict::Failed("a broken lock".to_owned())));
     }
 
     #[test]
     fn what_nobody_has_to_have_fails_nobody() {
-        let toolbox = Toolbox::default();
-        let context = Context { toolbox: &toolbox, effort: Effort::Full, must_all_be_there: true };
+        let context = context(true);
         let all = suites::all(Effort::Full);
-        toolbox.settle(Tool::Go, Err("no Go".to_owned()));
-        toolbox.settle(Tool::Kcat, Err("no kcat".to_owned()));
+        context.toolbox.settle(Tool::Go, Err("no Go".to_owned()));
+        context.toolbox.settle(Tool::Kcat, Err("no kcat".to_owned()));
         let verdict = |name| left_out(&context, named(&all, name), &[]);
         assert_eq!(verdict("franz-go"), Some(Verdict::LeftOut("no Go".to_owned())));
         assert_eq!(verdict("kcat"), Some(Verdict::Failed("no kcat".to_owned())));
@@ -159,10 +159,9 @@ mod tests {
 
     #[test]
     fn what_has_nothing_to_run_on_is_left_out_and_not_passed() {
-        let toolbox = Toolbox::default();
-        let context = Context { toolbox: &toolbox, effort: Effort::Plain, must_all_be_there: true };
+        let context = context(true);
         let suite = Suite { needs: &[], ..*named(&suites::all(Effort::Plain), "web in Chromium") };
-        let page = |verdict| [Ended { name: "page", verdict, took: Duration::ZERO }];
+        let page = |verdict| [Ended { name: "page", verdict, took: Duration::ZERO, turn: Turn::All }];
         assert_eq!(left_out(&context, &suite, &page(Verdict::Passed)), None);
         let verdict = left_out(&context, &suite, &page(Verdict::Failed("it does not build".to_owned())));
         assert_matches!(verdict, Some(Verdict::LeftOut(_)));

@@ -5,7 +5,7 @@
 
 use std::{ffi::OsStr, fs, path::PathBuf, process::Command};
 
-use super::{Effort, licences, worlds};
+use super::{Context, Effort, licences, turn::Turn, worlds};
 use crate::{
     play::build::{ENGINE, LAB, Module},
     run,
@@ -22,7 +22,7 @@ pub enum Lane {
 #[derive(Clone, Copy, Debug)]
 pub enum Work {
     /// Programs, one after the other, until one fails.
-    Programs(fn(&Toolbox, Effort) -> Result<Vec<Command>, String>),
+    Programs(fn(&Context) -> Result<Vec<Command>, String>),
     /// A look at the tree by ourselves.
     Here(fn() -> Result<(), String>),
 }
@@ -37,6 +37,8 @@ pub struct Suite {
     pub needs: &'static [Tool],
     /// Nobody can be expected to have them: without them it is left out wherever it is.
     pub is_optional: bool,
+    /// A plain run has a part of it only.
+    pub takes_turns: bool,
     /// A suite of the same lane without whose success this one has nothing to run on.
     pub after: Option<&'static str>,
     pub work: Work,
@@ -44,7 +46,7 @@ pub struct Suite {
 
 impl Suite {
     const fn new(name: &'static str, lane: Lane, from: Effort, work: Work) -> Self {
-        Self { name, lane, from, needs: &[], is_optional: false, after: None, work }
+        Self { name, lane, from, needs: &[], is_optional: false, takes_turns: false, after: None, work }
     }
 
     const fn needs(self, needs: &'static [Tool]) -> Self {
@@ -53,6 +55,10 @@ impl Suite {
 
     const fn optional(self) -> Self {
         Self { is_optional: true, ..self }
+    }
+
+    const fn in_turns(self) -> Self {
+        Self { takes_turns: true, ..self }
     }
 
     const fn after(self, after: &'static str) -> Self {
@@ -86,7 +92,7 @@ const ALL: &[Suite] = {
         Suite::new("kafkajs", Cargo, Plain, Programs(with_kafkajs)).needs(&[Tool::NodePackages]),
         // Go builds its own library first, which alone takes longer than the others have.
         Suite::new("franz-go", Cargo, Full, Programs(with_franz_go)).needs(&[Tool::Go]).optional(),
-        Suite::new("Apache Kafka", Cargo, Plain, Programs(with_kafka)).needs(&[Tool::Java, Tool::Maven]),
+        Suite::new("Apache Kafka", Cargo, Plain, Programs(with_kafka)).needs(&[Tool::Java, Tool::Maven]).in_turns(),
         Suite::new("Kafka's own tests", Cargo, Plain, Programs(with_kafkas_tests)).needs(&[Tool::Java, Tool::Maven]),
         Suite::new("benches build", Cargo, Plain, Programs(benches_build)),
         Suite::new(DIGESTS, Cargo, Plain, Programs(native_digests)),
@@ -104,10 +110,12 @@ const ALL: &[Suite] = {
         Suite::new("web unit", Web, Fast, Programs(web_unit)).needs(&[Tool::NodePackages]),
         Suite::new("web in Chromium", Web, Plain, Programs(web_in_chromium))
             .needs(&[Tool::NodePackages, Tool::Chromium, Tool::ChineseFont])
+            .in_turns()
             .after(PAGE),
         // A link goes from one browser to the other.
         Suite::new("web in Firefox", Web, Plain, Programs(web_in_firefox))
             .needs(&[Tool::NodePackages, Tool::Firefox, Tool::Chromium, Tool::ChineseFont])
+            .in_turns()
             .after(PAGE),
     ]
 };
@@ -139,12 +147,12 @@ fn names(effort: Effort) -> Vec<&'static str> {
     all(effort).iter().map(|suite| suite.name).collect()
 }
 
-fn rustfmt(_: &Toolbox, _: Effort) -> Result<Vec<Command>, String> {
+fn rustfmt(_: &Context) -> Result<Vec<Command>, String> {
     Ok(vec![run::cargo(&["fmt", "--all", "--check"])])
 }
 
 /// The linked wasm-bindgen is large: the daily loop does not compile it.
-fn clippy(_: &Toolbox, effort: Effort) -> Result<Vec<Command>, String> {
+fn clippy(&Context { effort, .. }: &Context) -> Result<Vec<Command>, String> {
     let of = |targets| {
         let mut command = run::cargo(&["clippy", "--workspace", targets]);
         command.args(WITHOUT_BROWSERS);
@@ -159,7 +167,7 @@ fn clippy(_: &Toolbox, effort: Effort) -> Result<Vec<Command>, String> {
 }
 
 /// The core and the storage contract are linted too, as members of the workspace that these stand on.
-fn clippy_for_wasm(_: &Toolbox, _: Effort) -> Result<Vec<Command>, String> {
+fn clippy_for_wasm(_: &Context) -> Result<Vec<Command>, String> {
     let mut wasm =
         run::cargo(&["clippy", "--package", "ottla-js", "--package", "ottla-wasm", "--package", "ottla-lab"]);
     wasm.args(["--all-targets", "--target", rust::WASM_TARGET]).args(rust::lint_level());
@@ -167,7 +175,7 @@ fn clippy_for_wasm(_: &Toolbox, _: Effort) -> Result<Vec<Command>, String> {
 }
 
 /// All of it is for macOS too, and for Windows what builds and serves the page. Nothing is linked, let alone run.
-fn clippy_for_other_systems(_: &Toolbox, _: Effort) -> Result<Vec<Command>, String> {
+fn clippy_for_other_systems(_: &Context) -> Result<Vec<Command>, String> {
     let mut macos = run::cargo(&["clippy", "--workspace", "--all-targets", "--target", rust::MACOS_TARGET]);
     macos.args(WITHOUT_BROWSERS).args(rust::lint_level());
     let mut windows = run::cargo(&["clippy", "--package", "xtask", "--package", "xtask-page"]);
@@ -176,56 +184,58 @@ fn clippy_for_other_systems(_: &Toolbox, _: Effort) -> Result<Vec<Command>, Stri
 }
 
 /// All but the target `real`, which asks programs of others and is split into suites by what they need.
-fn native_tests(_: &Toolbox, _: Effort) -> Result<Vec<Command>, String> {
+fn native_tests(_: &Context) -> Result<Vec<Command>, String> {
     Ok(vec![run::cargo(&["test", "--no-fail-fast"])])
 }
 
 /// Through its door, as anyone runs them.
 const MUTANTS: [&str; 7] = ["run", "--quiet", "--package", "xtask", "--", "sim", "--mutants"];
 
-fn mutants(_: &Toolbox, _: Effort) -> Result<Vec<Command>, String> {
+fn mutants(_: &Context) -> Result<Vec<Command>, String> {
     Ok(vec![run::cargo(&MUTANTS)])
 }
 
-fn mutants_build(_: &Toolbox, _: Effort) -> Result<Vec<Command>, String> {
+fn mutants_build(_: &Context) -> Result<Vec<Command>, String> {
     Ok(vec![run::cargo(&[&MUTANTS[..], &["--build"]].concat())])
 }
 
-fn of_worlds(_: &Toolbox, effort: Effort) -> Result<Vec<Command>, String> {
-    Ok(worlds::of_this_commit(effort))
+fn of_worlds(&Context { effort, commit, .. }: &Context) -> Result<Vec<Command>, String> {
+    Ok(worlds::sweeps(effort, commit))
 }
 
-fn native_digests(_: &Toolbox, effort: Effort) -> Result<Vec<Command>, String> {
+fn native_digests(&Context { effort, .. }: &Context) -> Result<Vec<Command>, String> {
     Ok(worlds::digests(effort))
 }
 
-fn with_kcat(_: &Toolbox, _: Effort) -> Result<Vec<Command>, String> {
+fn with_kcat(_: &Context) -> Result<Vec<Command>, String> {
     Ok(vec![real("with_kcat::")])
 }
 
 /// With `--full` a cluster too is asked all that a broker on its own is asked, but for what is drawn.
-fn with_kafka(_: &Toolbox, effort: Effort) -> Result<Vec<Command>, String> {
+fn with_kafka(&Context { effort, turn, .. }: &Context) -> Result<Vec<Command>, String> {
+    let mut in_turn = all_at_once(real("with_kafka::"));
+    in_turn.args(turn.others_with_kafka().iter().flat_map(|other| ["--skip", other]));
     let mut clustered = all_at_once(real("with_kafka::answers::"));
     clustered.env("OTTLA_CLUSTERED", "1").args(["--skip", "drawn", "--skip", "codecs"]);
-    Ok([all_at_once(real("with_kafka::"))].into_iter().chain((effort == Effort::Full).then_some(clustered)).collect())
+    Ok([in_turn].into_iter().chain((effort == Effort::Full).then_some(clustered)).collect())
 }
 
 /// For long: it says after each class how that went.
-fn with_kafkas_tests(_: &Toolbox, _: Effort) -> Result<Vec<Command>, String> {
+fn with_kafkas_tests(_: &Context) -> Result<Vec<Command>, String> {
     let mut tests = real("with_kafkas_tests::");
     tests.arg("--nocapture");
     Ok(vec![tests])
 }
 
-fn with_python(_: &Toolbox, _: Effort) -> Result<Vec<Command>, String> {
+fn with_python(_: &Context) -> Result<Vec<Command>, String> {
     Ok(vec![all_at_once(real("with_python::"))])
 }
 
-fn with_kafkajs(_: &Toolbox, _: Effort) -> Result<Vec<Command>, String> {
+fn with_kafkajs(_: &Context) -> Result<Vec<Command>, String> {
     Ok(vec![all_at_once(real("with_kafkajs::"))])
 }
 
-fn with_franz_go(_: &Toolbox, _: Effort) -> Result<Vec<Command>, String> {
+fn with_franz_go(_: &Context) -> Result<Vec<Command>, String> {
     Ok(vec![all_at_once(real("with_franz_go::"))])
 }
 
@@ -240,47 +250,47 @@ fn all_at_once(mut tests: Command) -> Command {
     tests
 }
 
-fn benches_build(_: &Toolbox, _: Effort) -> Result<Vec<Command>, String> {
+fn benches_build(_: &Context) -> Result<Vec<Command>, String> {
     Ok(vec![run::cargo(&["build", "--bench", "*"])])
 }
 
 /// Through its door, as anyone builds it. What packs its modules is tested here, where it is built anyway: `cargo test` leaves it out.
-fn page(_: &Toolbox, _: Effort) -> Result<Vec<Command>, String> {
+fn page(_: &Context) -> Result<Vec<Command>, String> {
     let build = run::cargo(&["run", "--quiet", "--package", "xtask", "--", "play", "--build-only"]);
     Ok(vec![build, run::cargo(&["test", "--package", "xtask-page"])])
 }
 
-fn web_check(_: &Toolbox, _: Effort) -> Result<Vec<Command>, String> {
+fn web_check(_: &Context) -> Result<Vec<Command>, String> {
     Ok(vec![node::npm(&["run", "--silent", "check"])])
 }
 
-fn web_unit(_: &Toolbox, _: Effort) -> Result<Vec<Command>, String> {
+fn web_unit(_: &Context) -> Result<Vec<Command>, String> {
     Ok(vec![node::npm(&["run", "--silent", "test"])])
 }
 
-fn web_in_chromium(_: &Toolbox, _: Effort) -> Result<Vec<Command>, String> {
-    Ok(vec![web_in("chromium")])
+fn web_in_chromium(&Context { turn, .. }: &Context) -> Result<Vec<Command>, String> {
+    Ok(vec![web_in("chromium", turn)])
 }
 
-fn web_in_firefox(_: &Toolbox, _: Effort) -> Result<Vec<Command>, String> {
-    Ok(vec![web_in("firefox")])
+fn web_in_firefox(&Context { turn, .. }: &Context) -> Result<Vec<Command>, String> {
+    Ok(vec![web_in("firefox", turn)])
 }
 
-fn web_in(browser: &str) -> Command {
+fn web_in(browser: &str, turn: Turn) -> Command {
     let mut command = node::npm(&["run", "--silent", "test:browser"]);
-    command.env("OTTLA_BROWSER", browser);
+    command.env("OTTLA_BROWSER", browser).env("OTTLA_TURN", turn.for_the_page());
     command
 }
 
-fn wasm_in_node(toolbox: &Toolbox, _: Effort) -> Result<Vec<Command>, String> {
+fn wasm_in_node(Context { toolbox, .. }: &Context) -> Result<Vec<Command>, String> {
     Ok(vec![wasm_pack(toolbox, &["--node".as_ref()], LAB, "worlds_in_node")?])
 }
 
-fn wasm_in_chromium(toolbox: &Toolbox, _: Effort) -> Result<Vec<Command>, String> {
+fn wasm_in_chromium(Context { toolbox, .. }: &Context) -> Result<Vec<Command>, String> {
     wasm_in(toolbox, ["--chrome", "--chromedriver"], Tool::Chromedriver)
 }
 
-fn wasm_in_firefox(toolbox: &Toolbox, _: Effort) -> Result<Vec<Command>, String> {
+fn wasm_in_firefox(Context { toolbox, .. }: &Context) -> Result<Vec<Command>, String> {
     wasm_in(toolbox, ["--firefox", "--geckodriver"], Tool::Geckodriver)
 }
 

@@ -2,6 +2,8 @@
 
 use std::{fmt::Write, process::ExitCode, time::Duration};
 
+use super::turn::Turn;
+
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Verdict {
     Passed,
@@ -16,6 +18,8 @@ pub struct Ended {
     pub name: &'static str,
     pub verdict: Verdict,
     pub took: Duration,
+    /// How much of it was run.
+    pub turn: Turn,
 }
 
 pub fn summarise(ended: &[Ended], effort: &str, took: Duration) -> ExitCode {
@@ -31,7 +35,7 @@ fn text(ended: &[Ended]) -> String {
     let mut text = String::new();
     let width = ended.iter().map(|ended| ended.name.len()).max().unwrap_or_default();
     let mut count = [0; 3];
-    for Ended { name, verdict, took } in ended {
+    for Ended { name, verdict, took, turn } in ended {
         let (at, word, why) = match verdict {
             Verdict::Passed => (0, "passed", ""),
             Verdict::Failed(why) => (1, "FAILED", why.as_str()),
@@ -40,8 +44,12 @@ fn text(ended: &[Ended]) -> String {
         count[at] += 1;
         // A reason may be many lines; the first says what, the rest was printed when it happened.
         let why = why.lines().next().unwrap_or_default();
-        let line = format!("{name:<width$}  {word:<8} {:>7.1} s  {why}", took.as_secs_f64());
+        let part = turn.part().map(|part| format!("({part}) ")).unwrap_or_default();
+        let line = format!("{name:<width$}  {word:<8} {:>7.1} s  {part}{why}", took.as_secs_f64());
         let _ = writeln!(text, "{}", line.trim_end());
+    }
+    if ended.iter().any(|ended| ended.turn != Turn::All) {
+        text += "the other turns were not run: `cargo verify --turn all` has them too\n";
     }
     let [passed, failed, left_out] = count;
     let _ = write!(text, "{passed} passed, {failed} failed");
@@ -56,7 +64,7 @@ mod tests {
     use super::*;
 
     fn ended(name: &'static str, verdict: Verdict) -> Ended {
-        Ended { name, verdict, took: Duration::from_millis(1_250) }
+        Ended { name, verdict, took: Duration::from_millis(1_250), turn: Turn::All }
     }
 
     #[test]
@@ -72,6 +80,16 @@ mod tests {
             real clients  LEFT OUT     1.2 s  kcat is missing\n\
             clippy        FAILED       1.2 s  exit status: 101\n\
             2 passed, 1 failed, 1 skipped";
+        assert_eq!(text(&all), expected);
+    }
+
+    #[test]
+    fn a_turn_is_not_taken_for_the_whole() {
+        let all = [ended("kcat", Verdict::Passed), Ended { turn: Turn::One(2), ..ended("web", Verdict::Passed) }];
+        let expected = "kcat  passed       1.2 s\n\
+            web   passed       1.2 s  (turn 2 of 4)\n\
+            the other turns were not run: `cargo verify --turn all` has them too\n\
+            2 passed, 0 failed";
         assert_eq!(text(&all), expected);
     }
 

@@ -14,13 +14,9 @@ const SCENARIOS: [&str; 7] =
 const OF_EACH_SCENARIO: u64 = 200;
 /// Of either kind. Each takes a core a fifth of a second.
 const STORMS_FULL: u64 = 1_500;
-/// Where there is no commit to go by.
-const START: u64 = 1_000;
 
-/// Other seeds with each commit, the same for everybody who has it.
-pub fn of_this_commit(effort: Effort) -> Vec<Command> {
-    let commit = run::output(&mut run::command("git", &["rev-parse", "HEAD"]));
-    let start = commit.as_deref().and_then(start_of).unwrap_or(START);
+/// With seeds from `start` on.
+pub fn sweeps(effort: Effort, start: u32) -> Vec<Command> {
     let (build, sim) = program("ottla-sim", effort);
     let sweep = |seeds: u64, of: &[&str]| {
         let mut sweep = run::command(&sim, of);
@@ -55,21 +51,4 @@ fn program(name: &str, effort: Effort) -> (Command, PathBuf) {
         _ => (run::cargo(&["build", "--test", "sim", "--bin", name]), "debug"),
     };
     (build, run::built(folder, name))
-}
-
-/// Of a commit's first digits: enough for no two to be near each other, few enough to be typed again.
-fn start_of(commit: &str) -> Option<u64> {
-    u64::from_str_radix(commit.get(..8)?, 16).ok()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn each_commit_has_its_own_seeds() {
-        assert_eq!(start_of("0000000f5d11b738ec4d35c94a23d33f38e8adc3\n"), Some(15));
-        assert_eq!(start_of("fatal: not a git repository"), None);
-        assert_eq!(start_of(""), None);
-    }
 }
