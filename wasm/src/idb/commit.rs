@@ -14,8 +14,7 @@ use super::{
     directory::Step,
     event::{self, End},
     failed,
-    key::{Key, range_of},
-    load::{ask_for_last, chunk_at},
+    key::{Key, ask_for_last, chunk_at, range_of},
 };
 
 /// A transaction that has not ended by then is not waited for: nobody knows what will become of it.

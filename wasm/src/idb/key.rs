@@ -1,8 +1,11 @@
-//! Keys of the store of chunks: a file's number, and where in the file the chunk begins.
+//! Keys of the store of chunks (a file's number, and where in the file the chunk begins), and how chunks are found by them.
 
-use js_sys::Array;
+use js_sys::{Array, Uint8Array};
+use ottla_core::effect::StorageError;
 use wasm_bindgen::{JsCast, JsValue, prelude::wasm_bindgen};
-use web_sys::IdbKeyRange;
+use web_sys::{IdbCursorDirection, IdbCursorWithValue, IdbKeyRange, IdbObjectStore, IdbRequest};
+
+use super::failed;
 
 #[wasm_bindgen]
 extern "C" {
@@ -39,4 +42,14 @@ impl Key {
 /// Chunks of a file that begin at or after `from`, and before `below` if that is given.
 pub(super) fn range_of(number: u32, from: u64, below: Option<u64>) -> Result<IdbKeyRange, JsValue> {
     Key { number, at: from }.until(Key { number, at: below.unwrap_or(u64::MAX) })
+}
+
+/// For the last chunk of a range. `chunk_at` reads the answer.
+pub(super) fn ask_for_last(chunks: &IdbObjectStore, range: &IdbKeyRange) -> Result<IdbRequest, JsValue> {
+    chunks.open_cursor_with_range_and_direction(range, IdbCursorDirection::Prev)
+}
+
+pub(super) fn chunk_at(cursor: JsValue) -> Result<Option<(Key, Uint8Array)>, StorageError> {
+    let Ok(cursor) = cursor.dyn_into::<IdbCursorWithValue>() else { return Ok(None) };
+    Ok(Some((Key::of(&cursor.key().map_err(failed)?), cursor.value().map_err(failed)?.unchecked_into())))
 }

@@ -3,8 +3,8 @@
 use bytes::Bytes;
 use js_sys::{Array, Uint8Array};
 use ottla_core::effect::{Outcome, StorageError, StorageErrorKind};
-use wasm_bindgen::{JsCast, JsValue};
-use web_sys::{IdbCursor, IdbCursorDirection, IdbCursorWithValue, IdbKeyRange, IdbObjectStore, IdbRequest};
+use wasm_bindgen::JsCast;
+use web_sys::{IdbCursor, IdbCursorDirection, IdbKeyRange, IdbObjectStore};
 
 use super::{
     CHUNKS, Inner, event, failed,
@@ -71,16 +71,6 @@ async fn chunk_with(chunks: &IdbObjectStore, number: u32, at: u64) -> Result<Opt
     let request = range_of(number, 0, Some(at + 1)).and_then(last);
     let found = event::result(&request.map_err(failed)?).await?;
     Ok(found.dyn_ref::<IdbCursor>().and_then(|cursor| Some(Key::of(&cursor.key().ok()?).at)))
-}
-
-/// For the last chunk of a range. `chunk_at` reads the answer.
-pub(super) fn ask_for_last(chunks: &IdbObjectStore, range: &IdbKeyRange) -> Result<IdbRequest, JsValue> {
-    chunks.open_cursor_with_range_and_direction(range, IdbCursorDirection::Prev)
-}
-
-pub(super) fn chunk_at(cursor: JsValue) -> Result<Option<(Key, Uint8Array)>, StorageError> {
-    let Ok(cursor) = cursor.dyn_into::<IdbCursorWithValue>() else { return Ok(None) };
-    Ok(Some((Key::of(&cursor.key().map_err(failed)?), cursor.value().map_err(failed)?.unchecked_into())))
 }
 
 /// A chunk that the directory knows of is not there: the database was changed by someone else.

@@ -12,8 +12,7 @@ use web_sys::{IdbObjectStore, IdbRequest};
 use super::{
     event::{self, Ahead},
     failed,
-    key::{Key, range_of},
-    load::{ask_for_last, chunk_at},
+    key::{Key, ask_for_last, chunk_at, range_of},
 };
 
 /// Keys that one request asks for, at least and at most. Those of the file in which it ends are read in vain.
