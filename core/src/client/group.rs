@@ -12,7 +12,10 @@ pub(super) mod sync_group;
 pub(super) mod txn_offset_commit;
 
 use super::question::PartitionOffset;
-use crate::{ids::PartitionIndex, sorted::sort};
+use crate::{
+    ids::{PartitionIndex, TopicId},
+    sorted::{SortedMap, sort},
+};
 
 /// What members of a classic group are, as they say (`ConsumerProtocol.PROTOCOL_TYPE`).
 const CONSUMERS: &str = "consumer";
@@ -20,15 +23,29 @@ const CONSUMERS: &str = "consumer";
 pub(super) const OFFSETS_BY_NAME_UP_TO: i16 = 9;
 
 /// Partitions of each topic together, in the order of the first of each.
-fn by_topic<K: PartialEq, T>(partitions: impl Iterator<Item = (K, T)>) -> impl Iterator<Item = (K, Vec<T>)> {
-    let mut topics: Vec<(K, Vec<T>)> = Vec::new();
+fn by_topic<K: Ord + Copy, T>(partitions: impl Iterator<Item = (K, T)>) -> impl Iterator<Item = (K, Vec<T>)> {
+    let (mut topics, mut places) = (Vec::new(), SortedMap::new());
     for (topic, partition) in partitions {
-        match topics.iter_mut().find(|(name, _)| *name == topic) {
-            Some((_, partitions)) => partitions.push(partition),
-            None => topics.push((topic, vec![partition])),
+        let place = *places.entry(topic).or_insert(topics.len());
+        if place == topics.len() {
+            topics.push((topic, Vec::new()));
         }
+        topics[place].1.push(partition);
     }
     topics.into_iter()
+}
+
+/// A topic as a commit and its answer tell it: by its name or by its id, and the other is empty.
+type NameOrId<'a> = (&'a str, TopicId);
+
+/// Whether an answer tells of the partitions that were committed, in whatever order: of each as often, and of no other.
+fn are_the_same<'a>(
+    mut asked: Vec<(NameOrId<'a>, PartitionIndex)>,
+    mut told: Vec<(NameOrId<'a>, PartitionIndex)>,
+) -> bool {
+    sort(&mut asked);
+    sort(&mut told);
+    asked == told
 }
 
 /// Where an answer tells of each of the groups that were asked for: Kafka's has them shard by shard, and those it refuses first.
@@ -43,5 +60,16 @@ pub(super) fn places_of(asked: &[String], told: Vec<&str>) -> Option<Vec<usize>>
 impl PartitionOffset {
     pub(super) fn is(&self, topic: &str, partition: PartitionIndex) -> bool {
         self.topic == topic && self.partition == partition
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_topic_is_named_once_and_where_it_came_first() {
+        let topics = by_topic([("b", 1), ("a", 2), ("b", 0), ("c", 0), ("a", 1)].into_iter());
+        assert_eq!(Vec::from_iter(topics), [("b", vec![1, 0]), ("a", vec![2, 1]), ("c", vec![0])]);
     }
 }

@@ -6,7 +6,7 @@ use kafka_wire::{
 };
 use kafka_wire_core::{StrBytes, Uuid};
 
-use super::{OFFSETS_BY_NAME_UP_TO, by_topic};
+use super::{NameOrId, OFFSETS_BY_NAME_UP_TO, are_the_same, by_topic};
 use crate::{
     client::{
         ClientError,
@@ -49,23 +49,17 @@ pub(in crate::client) fn request(
 }
 
 /// A version says the name or the id. By its id, a topic that was made anew does not get the offsets of the one before.
-fn topic_in(version: i16, offset: &PartitionOffset) -> (&str, TopicId) {
+fn topic_in(version: i16, offset: &PartitionOffset) -> NameOrId<'_> {
     if version <= OFFSETS_BY_NAME_UP_TO { (&offset.topic, TopicId::ZERO) } else { ("", offset.topic_id) }
 }
 
 /// The first error of any. A topic that is not there is UNKNOWN_TOPIC_OR_PARTITION in every version.
 pub(in crate::client) fn read(answer: &Answer, offsets: &[PartitionOffset]) -> Result<(), ClientError> {
     let told: OffsetCommitResponse = answer.decode()?;
-    let (mut count, mut missing) = (0, Ok(()));
+    let (mut rows, mut missing) = (Vec::new(), Ok(()));
     for topic in &told.topics {
         let named = (&*topic.name, TopicId(topic.topic_id.to_bytes()));
         for partition in &topic.partitions {
-            let is_it = |of: &PartitionOffset| {
-                of.partition == partition.partition_index && topic_in(answer.version, of) == named
-            };
-            if !offsets.iter().any(is_it) {
-                return Err(answer.bad());
-            }
             match ClientError::from_answer(partition.error_code, None) {
                 // It says nothing of the others, and is told only where all of those are kept.
                 Some(error)
@@ -76,10 +70,11 @@ pub(in crate::client) fn read(answer: &Answer, offsets: &[PartitionOffset]) -> R
                 Some(error) => return Err(error),
                 None => {}
             }
-            count += 1;
+            rows.push((named, partition.partition_index));
         }
     }
-    if count == offsets.len() { missing } else { Err(answer.bad()) }
+    let asked = offsets.iter().map(|offset| (topic_in(answer.version, offset), offset.partition));
+    if are_the_same(asked.collect(), rows) { missing } else { Err(answer.bad()) }
 }
 
 #[cfg(test)]
@@ -89,21 +84,31 @@ mod tests {
     use super::*;
     use crate::{client::tests::stage::encoded, wire::Api};
 
-    fn read_of(errors: [i16; 2]) -> Option<ErrorCode> {
-        let (mut told, mut offsets) = (OffsetCommitResponse::default(), Vec::new());
-        for (name, error) in ["gone", "there"].into_iter().zip(errors) {
+    /// Of a commit for the topics "gone" and "there".
+    fn read_of(rows: &[(&str, i16)]) -> Result<(), ClientError> {
+        let mut told = OffsetCommitResponse::default();
+        for &(name, error) in rows {
             let (mut topic, mut row) = (OffsetCommitResponseTopic::default(), OffsetCommitResponsePartition::default());
             row.error_code = error;
             (topic.name, topic.partitions) = (name.into(), vec![row]);
             told.topics.push(topic);
-            offsets.push(PartitionOffset::new(name.to_owned(), 0, 1));
         }
-        read(&Answer { api: Api::OffsetCommit, version: 9, body: encoded(&told, 9) }, &offsets).err()?.code()
+        let offsets = ["gone", "there"].map(|name| PartitionOffset::new(name.to_owned(), 0, 1));
+        read(&Answer { api: Api::OffsetCommit, version: 9, body: encoded(&told, 9) }, &offsets)
     }
 
     #[test]
     fn a_topic_that_is_gone_hides_no_other_error() {
         let (gone, moved) = (ErrorCode::UnknownTopicOrPartition, ErrorCode::NotCoordinator);
-        assert_eq!((read_of([gone.code(), moved.code()]), read_of([gone.code(), 0])), (Some(moved), Some(gone)));
+        assert_eq!(read_of(&[("gone", gone.code()), ("there", moved.code())]), Err(moved.into()));
+        assert_eq!(read_of(&[("gone", gone.code()), ("there", 0)]), Err(gone.into()));
+    }
+
+    #[test]
+    fn nothing_is_committed_that_the_answer_does_not_tell_of() {
+        assert_eq!(read_of(&[("there", 0), ("gone", 0)]), Ok(()));
+        for second in ["there", "another"] {
+            assert_eq!(read_of(&[("there", 0), (second, 0)]), Err(ClientError::BadAnswer(Api::OffsetCommit)));
+        }
     }
 }

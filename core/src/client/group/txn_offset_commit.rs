@@ -6,7 +6,7 @@ use kafka_wire::{
 };
 use kafka_wire_core::StrBytes;
 
-use super::by_topic;
+use super::{are_the_same, by_topic};
 use crate::{
     client::{
         ClientError,
@@ -38,7 +38,7 @@ pub(in crate::client) fn request(
         (partition.partition_index, partition.committed_offset) = (offset.partition, offset.offset);
         partition.committed_metadata = Some(StrBytes::from(offset.metadata.as_str()));
         partition.committed_leader_epoch = offset.leader_epoch.unwrap_or(-1);
-        (offset.topic.clone(), partition)
+        (&*offset.topic, partition)
     });
     let topics = by_topic(partitions).map(|(name, partitions)| {
         let mut topic = TxnOffsetCommitRequestTopic::default();
@@ -52,16 +52,36 @@ pub(in crate::client) fn request(
 /// The first error of any.
 pub(in crate::client) fn read(answer: &Answer, offsets: &[PartitionOffset]) -> Result<(), ClientError> {
     let told: TxnOffsetCommitResponse = answer.decode()?;
-    let rows = told.topics.iter().flat_map(|topic| topic.partitions.iter().map(move |row| (&topic.name, row)));
-    let mut count = 0;
-    for (topic, row) in rows {
-        if !offsets.iter().any(|offset| offset.is(topic, row.partition_index)) {
-            return Err(answer.bad());
+    let mut rows = Vec::new();
+    for topic in &told.topics {
+        for row in &topic.partitions {
+            ClientError::from_answer(row.error_code, None).map_or(Ok(()), Err)?;
+            rows.push(((&*topic.name, TopicId::ZERO), row.partition_index));
         }
-        if let Some(error) = ClientError::from_answer(row.error_code, None) {
-            return Err(error);
-        }
-        count += 1;
     }
-    (count == offsets.len()).ok_or_else(|| answer.bad())
+    let asked = offsets.iter().map(|offset| ((&*offset.topic, TopicId::ZERO), offset.partition));
+    are_the_same(asked.collect(), rows).ok_or_else(|| answer.bad())
+}
+
+#[cfg(test)]
+mod tests {
+    use kafka_wire::txn_offset_commit_response::{TxnOffsetCommitResponsePartition, TxnOffsetCommitResponseTopic};
+
+    use super::*;
+    use crate::{client::tests::stage::encoded, wire::Api};
+
+    #[test]
+    fn nothing_is_committed_that_the_answer_does_not_tell_of() {
+        let is_committed = |partitions: [PartitionIndex; 2]| {
+            let (mut told, mut topic) = (TxnOffsetCommitResponse::default(), TxnOffsetCommitResponseTopic::default());
+            topic.name = "t".into();
+            for partition in partitions {
+                topic.partitions.push_mut(TxnOffsetCommitResponsePartition::default()).partition_index = partition;
+            }
+            told.topics.push(topic);
+            let offsets = [0, 1].map(|partition| PartitionOffset::new("t".to_owned(), partition, 1));
+            read(&Answer { api: Api::TxnOffsetCommit, version: 5, body: encoded(&told, 5) }, &offsets).is_ok()
+        };
+        assert_eq!([[1, 0], [1, 1], [1, 2]].map(is_committed), [true, false, false]);
+    }
 }
