@@ -50,11 +50,7 @@ at 3.5s kill 1 for 20ms
 
 /// One in so many is run.
 fn share() -> usize {
-    match Effort::asked() {
-        Effort::Fast => 211,
-        Effort::Plain => 83,
-        Effort::Full => 1,
-    }
+    if Effort::asked() == Effort::Full { 1 } else { 83 }
 }
 
 fn world(row: &str) -> World {

@@ -21,12 +21,17 @@ fn other_seeds() -> &'static [u64] {
     }
 }
 
+/// The daily loop has one in `step`.
+fn slice<T>(all: Vec<T>, step: usize) -> impl Iterator<Item = T> {
+    all.into_iter().step_by(if Effort::asked() == Effort::Fast { step } else { 1 })
+}
+
 #[test]
 fn every_story_ends_as_it_says() {
     let names = stories::names();
     assert!(names.len() > 12, "{names:?}");
-    for name in names.iter().filter(|name| *name != stories::CANARY) {
-        let story = stories::load(name).unwrap_or_else(|why| panic!("{why}"));
+    for name in slice(names, 6).filter(|name| name != stories::CANARY) {
+        let story = stories::load(&name).unwrap_or_else(|why| panic!("{why}"));
         for seed in std::iter::once(story.scenario.swarm.seed).chain(other_seeds().iter().copied()) {
             let outcome = Outcome::of(story.with_seed(seed));
             assert_eq!(outcome.failure, None, "cargo sim -- --scenario {name} --start {seed}");
@@ -59,7 +64,7 @@ fn a_replica_that_has_missed_a_marker_shows_what_was_aborted() {
 
 #[test]
 fn what_failed_once_fails_no_more() {
-    for old in seeds::all().unwrap_or_else(|why| panic!("{why}")) {
+    for old in slice(seeds::all().unwrap_or_else(|why| panic!("{why}")), 16) {
         let outcome = Outcome::of(old.scenario().unwrap_or_else(|why| panic!("{why}")));
         assert_eq!(outcome.failure, None, "{} {:?}: {}", old.seed, old.scenario, old.what);
     }

@@ -17,7 +17,6 @@ use ottla_core::{
         swarm::Swarm,
     },
 };
-use ottla_tests::effort::Effort;
 
 fn run(seed: u64) -> World {
     let mut world = World::new(Swarm::draw(seed));
@@ -35,10 +34,7 @@ const FAULTS: [&str; 29] = [
 /// Operations (O1) and shrunk limits (O2) are in them too; at the end nothing is parked (L10) and everybody is answered.
 #[test]
 fn minutes_under_faults_break_no_promise() {
-    let (minutes, mut missing) = match Effort::asked() {
-        Effort::Fast => (4, BTreeSet::new()),
-        _ => (40, BTreeSet::from(FAULTS)),
-    };
+    let (minutes, mut missing) = (40, BTreeSet::from(FAULTS));
     let halves = [1..=minutes / 2, minutes / 2 + 1..=minutes]
         .map(|seeds| thread::spawn(move || seeds.map(run).collect::<Vec<_>>()));
     // Some kinds are rare: so many worlds more as it takes to see each.

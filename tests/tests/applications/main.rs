@@ -22,9 +22,8 @@ fn for_each_seed(run: fn(cluster::Cluster)) {
             let (first, last) = seeds.split_once("..").unwrap_or((&seeds, &seeds));
             (first.parse().unwrap()..=last.parse().unwrap()).collect()
         }
-        (_, Effort::Fast) => (1..=3).collect(),
-        (_, Effort::Plain) => (1..=30).collect(),
         (_, Effort::Full) => (1..=1_000).collect(),
+        _ => (1..=30).collect(),
     };
     let fails = |seed: &&u64| {
         if seed.is_multiple_of(100) {

@@ -1,7 +1,7 @@
 //! `cargo verify`: every suite, then one summary.
 //!
-//! Two lanes run side by side, of about the same length: what cargo runs, and the page with its tests. Within a lane
-//! suites take turns, in the order of their list, but one whose tools are still being got lets the next go first.
+//! Two lanes run side by side, of about the same length: what runs natively, and wasm with the page. Within a lane
+//! suites follow one another, in the order of their list, but one whose tools are still being got lets the next go first.
 
 mod lane;
 mod licences;
@@ -89,7 +89,7 @@ pub fn verify(options: &Options) -> ExitCode {
     group::end_all_on_interrupt();
     let start = Instant::now();
     let wanted: BTreeSet<_> = chosen.iter().flat_map(|suite| suite.needs.iter().copied()).collect();
-    let (cargo, web): (Vec<_>, Vec<_>) = chosen.iter().partition(|suite| suite.lane == Lane::Cargo);
+    let (native, web): (Vec<_>, Vec<_>) = chosen.iter().partition(|suite| suite.lane == Lane::Native);
     let head = run::output(&mut run::command("git", &["rev-parse", "HEAD"]));
     let commit = head.as_deref().and_then(number_of).unwrap_or(NO_COMMIT);
     let turn = options.turn.unwrap_or(if effort == Effort::Plain { Turn::of(commit) } else { Turn::All });
@@ -98,7 +98,7 @@ pub fn verify(options: &Options) -> ExitCode {
     let mut ended = std::thread::scope(|scope| {
         scope.spawn(|| context.toolbox.get(&wanted));
         let other = scope.spawn(|| lane::run(&context, web));
-        let mut ended = lane::run(&context, cargo);
+        let mut ended = lane::run(&context, native);
         ended.extend(other.join().expect("a lane has no panic of its own"));
         ended
     });

@@ -1,4 +1,4 @@
-//! Suites that take turns.
+//! Suites that follow one another.
 
 use std::{process::Command, time::Instant};
 

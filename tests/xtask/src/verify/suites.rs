@@ -14,7 +14,7 @@ use crate::{
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Lane {
-    Cargo,
+    Native,
     Web,
 }
 
@@ -76,35 +76,25 @@ const WITHOUT_BROWSERS: [&str; 6] = ["--exclude", "ottla-js", "--exclude", "ottl
 const ALL: &[Suite] = {
     use {Effort::*, Lane::*, Work::*};
     &[
-        Suite::new("rustfmt", Cargo, Fast, Programs(rustfmt)).needs(&[Tool::Linters]),
-        Suite::new("licences", Cargo, Fast, Here(licences::licences)),
-        Suite::new("clippy", Cargo, Fast, Programs(clippy)).needs(&[Tool::Linters]),
-        Suite::new("cargo test", Cargo, Fast, Programs(native_tests)),
-        Suite::new("mutants build", Cargo, Plain, Programs(mutants_build)),
-        Suite::new("mutants are found", Cargo, Full, Programs(mutants)),
-        Suite::new("worlds", Cargo, Plain, Programs(of_worlds)),
-        Suite::new("clippy for wasm", Cargo, Plain, Programs(clippy_for_wasm))
+        Suite::new("rustfmt", Native, Fast, Programs(rustfmt)).needs(&[Tool::Linters]),
+        Suite::new("licences", Native, Fast, Here(licences::licences)),
+        Suite::new("clippy", Native, Fast, Programs(clippy)).needs(&[Tool::Linters]),
+        Suite::new("cargo test", Native, Fast, Programs(native_tests)),
+        Suite::new("mutants build", Native, Plain, Programs(mutants_build)),
+        Suite::new("mutants are found", Native, Full, Programs(mutants)),
+        Suite::new("worlds", Native, Plain, Programs(of_worlds)),
+        Suite::new("clippy for wasm", Native, Plain, Programs(clippy_for_wasm))
             .needs(&[Tool::Linters, Tool::WasmTarget]),
-        Suite::new("other systems", Cargo, Full, Programs(clippy_for_other_systems))
+        Suite::new("other systems", Native, Full, Programs(clippy_for_other_systems))
             .needs(&[Tool::Linters, Tool::OtherTargets]),
-        Suite::new("kcat", Cargo, Plain, Programs(with_kcat)).needs(&[Tool::Kcat]),
-        Suite::new("Python's clients", Cargo, Plain, Programs(with_python)).needs(&[Tool::Python]),
-        Suite::new("kafkajs", Cargo, Plain, Programs(with_kafkajs)).needs(&[Tool::NodePackages]),
+        Suite::new("kcat", Native, Plain, Programs(with_kcat)).needs(&[Tool::Kcat]),
+        Suite::new("Python's clients", Native, Plain, Programs(with_python)).needs(&[Tool::Python]),
+        Suite::new("kafkajs", Native, Plain, Programs(with_kafkajs)).needs(&[Tool::NodePackages]),
         // Go builds its own library first, which alone takes longer than the others have.
-        Suite::new("franz-go", Cargo, Full, Programs(with_franz_go)).needs(&[Tool::Go]).optional(),
-        Suite::new("Apache Kafka", Cargo, Plain, Programs(with_kafka)).needs(&[Tool::Java, Tool::Maven]).in_turns(),
-        Suite::new("Kafka's own tests", Cargo, Plain, Programs(with_kafkas_tests)).needs(&[Tool::Java, Tool::Maven]),
-        Suite::new("benches build", Cargo, Plain, Programs(benches_build)),
-        Suite::new(DIGESTS, Cargo, Plain, Programs(native_digests)),
-        Suite::new("wasm in Node", Cargo, Plain, Programs(wasm_in_node))
-            .needs(&[Tool::WasmTarget, Tool::WasmBindgen, Tool::WasmPack, Tool::NodePackages])
-            .after(DIGESTS),
-        Suite::new("wasm in Chromium", Cargo, Plain, Programs(wasm_in_chromium))
-            .needs(&[Tool::WasmTarget, Tool::WasmBindgen, Tool::WasmPack, Tool::Chromium, Tool::Chromedriver])
-            .after(DIGESTS),
-        Suite::new("wasm in Firefox", Cargo, Plain, Programs(wasm_in_firefox))
-            .needs(&[Tool::WasmTarget, Tool::WasmBindgen, Tool::WasmPack, Tool::Firefox, Tool::Geckodriver])
-            .after(DIGESTS),
+        Suite::new("franz-go", Native, Full, Programs(with_franz_go)).needs(&[Tool::Go]).optional(),
+        Suite::new("Apache Kafka", Native, Plain, Programs(with_kafka)).needs(&[Tool::Java, Tool::Maven]).in_turns(),
+        Suite::new("Kafka's own tests", Native, Plain, Programs(with_kafkas_tests)).needs(&[Tool::Java, Tool::Maven]),
+        Suite::new("benches build", Native, Plain, Programs(benches_build)),
         Suite::new(PAGE, Web, Plain, Programs(page)).needs(&[Tool::WasmTarget, Tool::NodePackages]),
         Suite::new("web check", Web, Fast, Programs(web_check)).needs(&[Tool::NodePackages]),
         Suite::new("web unit", Web, Fast, Programs(web_unit)).needs(&[Tool::NodePackages]),
@@ -117,6 +107,16 @@ const ALL: &[Suite] = {
             .needs(&[Tool::NodePackages, Tool::Firefox, Tool::Chromium, Tool::ChineseFont])
             .in_turns()
             .after(PAGE),
+        Suite::new(DIGESTS, Web, Plain, Programs(native_digests)),
+        Suite::new("wasm in Node", Web, Plain, Programs(wasm_in_node))
+            .needs(&[Tool::WasmTarget, Tool::WasmBindgen, Tool::WasmPack, Tool::NodePackages])
+            .after(DIGESTS),
+        Suite::new("wasm in Chromium", Web, Plain, Programs(wasm_in_chromium))
+            .needs(&[Tool::WasmTarget, Tool::WasmBindgen, Tool::WasmPack, Tool::Chromium, Tool::Chromedriver])
+            .after(DIGESTS),
+        Suite::new("wasm in Firefox", Web, Plain, Programs(wasm_in_firefox))
+            .needs(&[Tool::WasmTarget, Tool::WasmBindgen, Tool::WasmPack, Tool::Firefox, Tool::Geckodriver])
+            .after(DIGESTS),
     ]
 };
 
@@ -183,9 +183,16 @@ fn clippy_for_other_systems(_: &Context) -> Result<Vec<Command>, String> {
     Ok(vec![macos, windows])
 }
 
+/// What the daily loop has beside unit tests: a broker's answers, some stories, what tells that worlds have changed, and the house's rules.
+const DAILY: [&str; 5] = ["broker", "digest", "lessons", "scenarios", "tidy"];
+
 /// All but the target `real`, which asks programs of others and is split into suites by what they need.
-fn native_tests(_: &Context) -> Result<Vec<Command>, String> {
-    Ok(vec![run::cargo(&["test", "--no-fail-fast"])])
+fn native_tests(&Context { effort, .. }: &Context) -> Result<Vec<Command>, String> {
+    let mut tests = run::cargo(&["test", "--no-fail-fast"]);
+    if effort == Effort::Fast {
+        tests.arg("--lib").args(DAILY.iter().flat_map(|target| ["--test", target]));
+    }
+    Ok(vec![tests])
 }
 
 /// Through its door, as anyone runs them.
@@ -357,7 +364,7 @@ mod tests {
     fn a_suite_that_is_asked_for_brings_what_it_runs_on() {
         let of =
             |word: &str| chosen(Effort::Plain, &[word.to_owned()]).iter().map(|suite| suite.name).collect::<Vec<_>>();
-        assert_eq!(of("Firefox"), [DIGESTS, "wasm in Firefox", PAGE, "web in Firefox"]);
+        assert_eq!(of("Firefox"), [PAGE, "web in Firefox", DIGESTS, "wasm in Firefox"]);
         assert_eq!(of("kcat"), ["kcat"]);
     }
 
